@@ -10,8 +10,8 @@ namespace Gateway.Realms;
 internal sealed class DomainSlices(IControlPlane control, UserDirectory users, ClusterFormats formats, TimeProvider time)
 {
     /// <summary>
-    /// These get ids before an account is met, as with SSSD's ldap_idmap_helper_table_size. So their ids have names, whoever has written
-    /// them, and their users need no control plane for the first logon.
+    /// These slices get ids in advance, as with SSSD's ldap_idmap_helper_table_size. So the owners of their files always have names, and
+    /// their users need no control plane for the first logon.
     /// </summary>
     private const uint Prepared = 10;
 

@@ -65,6 +65,10 @@ internal sealed record AuthenticatedUser
     public static AuthenticatedUser Of(UserRecord user) =>
         new() { Name = user.Name, Uid = user.Uid, Gid = user.Gid, Groups = user.Groups, Secret = user.Secret };
 
+    /// <summary>Only an account of a domain can be renamed.</summary>
+    public bool IsSameAccount(AuthenticatedUser other) =>
+        (Uid, IsAnonymous, IsOfDomain) == (other.Uid, other.IsAnonymous, other.IsOfDomain) && (IsOfDomain || Name == other.Name);
+
     /// <summary>The identity for the access checks of a volume. Uid 0 is the volume's administrator.</summary>
     public SecurityToken ToToken(SidMap sids) => new(ToCaller(), sids, IsAnonymous);
 

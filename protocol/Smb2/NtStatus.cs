@@ -235,7 +235,6 @@ public enum NtStatus : uint
     NetworkSessionExpired = 0xC000035C,
     DowngradeDetected = 0xC0000388,
     DirectoryNotSupported = 0xC0000411,
-    RequestOutOfSequence = 0xC000042A,
     DeviceFeatureNotSupported = 0xC0000463,
     DeviceUnreachable = 0xC0000464,
     InvalidToken = 0xC0000465,

@@ -17,13 +17,12 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
 
     public RestoreChanges Changes { get; private set; } = new();
 
-    /// <summary>Changes nothing.</summary>
-    /// <param name="isByRoot">If false, the status is NotPermitted when the path of a served directory would change.</param>
-    public Task<FileStatus> PreviewAsync(bool isByRoot, CancellationToken cancellation) => ForEachStepAsync(
+    /// <summary>Changes nothing. Only root is permitted to change the path of a served directory.</summary>
+    public Task<FileStatus> PreviewAsync(CancellationToken cancellation) => ForEachStepAsync(
         step =>
         {
             var place = (step as RestoreStep.Link)?.Place ?? (step as RestoreStep.Unlink)?.Place;
-            var isRefused = !isByRoot && place is not null && tree.Names.Roots.Reserves(place.Name, () => place.Path);
+            var isRefused = !job.IsByRoot && place is not null && tree.Names.Roots.Reserves(place.Name, () => place.Path);
             return ValueTask.FromResult(isRefused ? FileStatus.NotPermitted : FileStatus.Ok);
         },
         cancellation);

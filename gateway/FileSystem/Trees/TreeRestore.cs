@@ -184,7 +184,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         if (status == FileStatus.Ok) status = await (order.IsDryRun ? CompareAsync() : WalkAsync(job, TimeSpan.Zero, CompareAsync));
         return (result with { Status = status, Changes = run.Changes }, status == FileStatus.Ok ? job : null, replaced);
 
-        Task<FileStatus> CompareAsync() => run.PreviewAsync(order.IsByRoot, cancellation);
+        Task<FileStatus> CompareAsync() => run.PreviewAsync(cancellation);
     }
 
     private async Task<RestoreResult> BeginAsync(RestoreOrder order, CancellationToken cancellation)

@@ -9,7 +9,7 @@ internal static class Reauthentication
     public static NtStatus Complete(SmbRequest request, SmbSession session, AuthenticatedUser user)
     {
         // The keys are kept (MS-SMB2 3.3.5.5.3), so the client never proves that it has the key of this logon. It may only have relayed it.
-        if (!IsSame(user, session.FirstUser!)) return NtStatus.AccessDenied;
+        if (!user.IsSameAccount(session.FirstUser!)) return NtStatus.AccessDenied;
 
         // The session keeps its opens, so a logon without a ticket must not extend its life.
         user = user with { TicketEnd = user.TicketEnd ?? session.User.TicketEnd };
@@ -18,9 +18,4 @@ internal static class Reauthentication
         request.ResponseSigner ??= session.ChannelOf(request.Connection)?.Signer;
         return NtStatus.Success;
     }
-
-    // An account of a domain may have been renamed.
-    private static bool IsSame(AuthenticatedUser user, AuthenticatedUser first) =>
-        (user.Uid, user.IsAnonymous, user.IsOfDomain) == (first.Uid, first.IsAnonymous, first.IsOfDomain)
-        && (user.IsOfDomain || user.Name == first.Name);
 }

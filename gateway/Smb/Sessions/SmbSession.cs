@@ -116,8 +116,7 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
         Encryptor = new Smb2Cipher(Negotiation.Cipher, keys.Encryption);
     }
 
-    internal bool IsOfUser(AuthenticatedUser user) =>
-        Volatile.Read(ref _identity) is { } identity && identity.User.Name == user.Name && identity.User.Uid == user.Uid;
+    internal bool IsOfUser(AuthenticatedUser user) => Volatile.Read(ref _identity) is { } identity && identity.User.IsSameAccount(user);
 
     /// <summary>Replaces the user after a reauthentication or a change of its rights; false if the session has ended.</summary>
     /// <param name="expected">If given, the result is also false unless the session still has this user.</param>

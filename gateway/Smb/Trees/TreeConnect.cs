@@ -26,7 +26,8 @@ internal sealed class TreeConnect(uint id, Share share, SmbSession session, Inod
     public InodeId Root { get; } = root;
 
     /// <summary>The user of the session, with the privileges that the share gives.</summary>
-    public SecurityToken Token => IsWriteOnly ? LazyInitializer.EnsureInitialized(ref _dropping, UserToken.WithDropBox) : UserToken;
+    public SecurityToken Token =>
+        IsWriteOnly ? Volatile.Read(ref _dropping) ?? LazyInitializer.EnsureInitialized(ref _dropping, UserToken.WithDropBox) : UserToken;
 
     /// <summary>The session is that of a guest who may only add files.</summary>
     public bool IsWriteOnly => Share.GuestsOnlyWrite && Session.IsAnonymous;
