@@ -12,11 +12,11 @@ using Microsoft.AspNetCore.Http;
 namespace Gateway.Api;
 
 /// <summary>One request, as its handler sees it.</summary>
-internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
+internal sealed class ApiCall(HttpContext http, ApiIdentity identity, ApiParts api)
 {
     public HttpContext Http => http;
 
-    public Identity Identity => identity;
+    public ApiIdentity Identity => identity;
 
     public ApiParts Api => api;
 
@@ -88,7 +88,7 @@ internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
 
     public Task WriteAsync<T>(T answer) => http.Response.WriteAsJsonAsync(answer, ApiJson.Options, Aborted);
 
-    /// <inheritdoc cref="Administration.ChangeAsync"/>
+    /// <inheritdoc cref="AdministrationStore.ChangeAsync"/>
     public Task ChangeAsync(Func<AdministrationRecord, AdministrationRecord> change) => Gateway.Administration.ChangeAsync(change, Aborted);
 
     /// <summary>Merges this gateway's items with those that the other gateways return for the same request.</summary>

@@ -42,7 +42,7 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
         if (isPreflight) return;
 
         var from = http.Connection.RemoteIpAddress!.ToPlainText();
-        var identity = await api.Logons.IdentifyAsync(http.Request, from) ?? new Identity(IdentityKind.Nobody, "", Role.None, from);
+        var identity = await api.Logons.IdentifyAsync(http.Request, from) ?? new ApiIdentity(IdentityKind.Nobody, "", Role.None, from);
         api.Limits.Count(identity, api.Gateway.Time);
         if (identity.Kind == IdentityKind.Nobody && route.Role > Role.None)
             throw new ApiException(401, "you are not logged in", "run nasgate login");

@@ -45,7 +45,7 @@ internal static class ControlKeys
         new(AdministrationRecord.Key, Lasting)
         {
             Type = ClusterJson.TypeWithDefaults<AdministrationRecord>(),
-            Check = one => Administration.Parse(one.Value.Json),
+            Check = one => AdministrationStore.Parse(one.Value.Json),
         },
 
         new(NodeRecord.Prefix, OfMachines)

@@ -36,7 +36,7 @@ internal static class ImportedIds
         return (
             ReadOr(valueOf(RetiredIds.Key), json => RetiredIds.Parse(json, hasUsers), RetiredIds.Parse(null, hasUsers)),
             ReadOr(valueOf(UserDirectory.Key), json => UserList.Parse(json).Users, []),
-            ReadOr(valueOf(AdministrationRecord.Key), Administration.Parse, new AdministrationRecord()));
+            ReadOr(valueOf(AdministrationRecord.Key), AdministrationStore.Parse, new AdministrationRecord()));
     }
 
     private static T ReadOr<T>(string? json, Func<string, T> parse, T absent)

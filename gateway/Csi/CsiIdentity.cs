@@ -6,7 +6,7 @@ using Grpc.Core;
 namespace Gateway.Csi;
 
 /// <summary>The Identity service of CSI. The controller and the node plugin give the same answers.</summary>
-internal sealed partial class CsiIdentity(string driverName) : Identity.IdentityBase
+internal sealed partial class CsiIdentity(string driverName) : V1.Identity.IdentityBase
 {
     public const string DefaultDriverName = "csi.nasgate.io";
 

@@ -16,7 +16,11 @@ internal sealed record DriverCredentials(string Token, string Fingerprint)
     /// <summary>Needs no running gateway.</summary>
     public static DriverCredentials Issue(ClusterSecret secret, TimeProvider time)
     {
-        var identity = new Identity(IdentityKind.Driver, "csi", Role.None) { Issued = time.GetUtcNow(), Expires = DateTimeOffset.MaxValue };
+        var identity = new ApiIdentity(IdentityKind.Driver, "csi", Role.None)
+        {
+            Issued = time.GetUtcNow(),
+            Expires = DateTimeOffset.MaxValue,
+        };
         return new DriverCredentials(new TokenSeal(secret, time).Seal(identity), ClusterKey.FingerprintOf(secret));
     }
 

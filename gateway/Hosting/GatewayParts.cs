@@ -17,7 +17,7 @@ namespace Gateway.Hosting;
 /// <summary>The parts of a running gateway, for monitoring and administration.</summary>
 internal sealed record GatewayParts(
     ClusterSecret Secret, IControlPlane Control, UserDirectory Users, FileServer Server, GatewayVolumes Volumes,
-    Administration Administration, KnownGateways Gateways, AuditTrail Audit, TimeProvider Time)
+    AdministrationStore Administration, KnownGateways Gateways, AuditTrail Audit, TimeProvider Time)
 {
     public required BackgroundLoops Loops { get; init; }
 

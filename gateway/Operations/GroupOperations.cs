@@ -6,7 +6,7 @@ using Gateway.Users;
 namespace Gateway.Operations;
 
 /// <summary>Manages the names of gids, and single members.</summary>
-internal sealed class GroupOperations(UserDirectory users, Administration administration)
+internal sealed class GroupOperations(UserDirectory users, AdministrationStore administration)
 {
     /// <summary>The groups that have a name or a member.</summary>
     public async Task<List<GroupReport>> ListAsync(CancellationToken cancellation)

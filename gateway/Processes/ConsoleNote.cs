@@ -12,7 +12,9 @@ internal static class ConsoleNote
     /// <param name="isFirstStart">Adds a link that logs its user in as an administrator.</param>
     public static string Of(ApiParts api, bool isFirstStart)
     {
-        var code = isFirstStart ? "#start=" + api.Logons.Links.Make(new Identity(IdentityKind.Machine, "start", Role.Administrator)) : "";
+        var code = isFirstStart
+            ? "#start=" + api.Logons.Links.Make(new ApiIdentity(IdentityKind.Machine, "start", Role.Administrator))
+            : "";
         var network = api.NetworkAddress is { } address
             ? $"\n  {address}/{code}\n  (its key has the SHA-256 {api.Certificates.Fingerprint})"
             : "";

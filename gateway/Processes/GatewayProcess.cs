@@ -117,7 +117,7 @@ internal sealed class GatewayProcess
             _options.UsesEtcd ? Control() : null, _options.Name, _loops, _logger, _options.IsPod, stop));
         var domain = _host.Add("domain", () => new DomainParts(Control(), users.Value, formats.Value, _time));
         _host.AddStep("read domain", async stop => await users.Value.Domain.ReadAsync(stop));
-        var settings = _host.Add("cluster settings", () => new Administration(Control(), _loops, _logger) { Formats = formats.Value });
+        var settings = _host.Add("cluster settings", () => new AdministrationStore(Control(), _loops, _logger) { Formats = formats.Value });
         var machines = _host.Add("known machines", () => new KnownMachines(Control(), _loops, _logger)
         {
             Etcd = _setup.Etcd is { } etcd ? new EtcdSource(() => etcd.Value.Report, etcd.Value.ReportAsync) : EtcdSource.None,

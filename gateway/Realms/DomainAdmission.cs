@@ -120,7 +120,7 @@ internal sealed class DomainAdmission(
 
     private async Task<string?> FindHolderAsync(DomainIds ids, CancellationToken cancellation)
     {
-        var groups = Administration.Read(await control.ReadAsync(AdministrationRecord.Key, cancellation)).Groups;
+        var groups = AdministrationStore.Read(await control.ReadAsync(AdministrationRecord.Key, cancellation)).Groups;
         return groups.Where(group => ids.Contains(group.Value)).Select(group => $"group {group.Key}")
             .Concat((await users.ListAsync(cancellation))
                 .Where(user => user.Groups.Append(user.Gid).Append(user.Uid).Any(ids.Contains)).Select(user => $"user {user.Name}"))

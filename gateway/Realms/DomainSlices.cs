@@ -71,7 +71,7 @@ internal sealed class DomainSlices(IControlPlane control, UserDirectory users, C
     // Removed users and groups count too: their files are still there.
     private async Task<List<uint>> ListOwnIdsAsync(CancellationToken cancellation)
     {
-        var groups = Administration.Read(await control.ReadAsync(AdministrationRecord.Key, cancellation)).Groups;
+        var groups = AdministrationStore.Read(await control.ReadAsync(AdministrationRecord.Key, cancellation)).Groups;
         var (present, retired) = (await users.ListAsync(cancellation), await users.ReadRetiredAsync(cancellation));
         return
         [

@@ -32,7 +32,7 @@ internal static class PublicValues
     {
         if (values.Find(AdministrationRecord.Key) is not { } value) return ControlValues.None;
 
-        var known = Administration.Parse(value.Json);
+        var known = AdministrationStore.Parse(value.Json);
         var kept = new AdministrationRecord
         {
             Groups = known.Groups,

@@ -13,10 +13,10 @@ internal sealed class DomainPasswords(GatewayParts gateway, ConsoleUsers users)
     private readonly FairSlots _checks = new(total: 16, each: 4);
 
     /// <summary>Gives a session the groups and the end of a ticket.</summary>
-    public static Identity WithTicket(Identity identity, AuthenticatedUser ticket) =>
+    public static ApiIdentity WithTicket(ApiIdentity identity, AuthenticatedUser ticket) =>
         WithGroups(identity, ticket) with { Expires = ticket.TicketEnd!.Value };
 
-    public static Identity WithGroups(Identity identity, AuthenticatedUser user) =>
+    public static ApiIdentity WithGroups(ApiIdentity identity, AuthenticatedUser user) =>
         PackedIds.Pack(user) is { Length: <= PackedIds.BytesMax } ids
             ? identity with { Ids = ids }
             : throw new ApiException(403, "you are in too many groups of other domains to use the console");

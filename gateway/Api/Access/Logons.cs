@@ -25,7 +25,7 @@ internal sealed class Logons(GatewayParts gateway, PasswordLogon passwords)
         $"{method}\0{request.RouteValues["volume"]}\0{request.Query["path"].LastOrDefault()}\0{request.Query["at"].LastOrDefault()}";
 
     /// <summary>Null if the request has no valid token or ticket.</summary>
-    public async ValueTask<Identity?> IdentifyAsync(HttpRequest request, string from)
+    public async ValueTask<ApiIdentity?> IdentifyAsync(HttpRequest request, string from)
     {
         var header = request.Headers.Authorization.ToString();
         var claimed = header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? Tokens.Open(header[Scheme.Length..])
@@ -54,7 +54,7 @@ internal sealed class Logons(GatewayParts gateway, PasswordLogon passwords)
     }
 
     /// <summary>The identity with its present rights; null if its token is no longer valid.</summary>
-    private Identity? Admit(Identity claimed)
+    private ApiIdentity? Admit(ApiIdentity claimed)
     {
         var known = gateway.Administration.Known;
         if (known.EndedSessions.ContainsKey(claimed.Id)) return null;

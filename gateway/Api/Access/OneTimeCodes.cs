@@ -8,10 +8,10 @@ internal sealed class OneTimeCodes(TimeSpan life, TimeProvider time)
 {
     private const int CodesMax = 256;
 
-    private readonly OrderedDictionary<string, (Identity Identity, long Made)> _codes = [];
+    private readonly OrderedDictionary<string, (ApiIdentity Identity, long Made)> _codes = [];
 
     /// <param name="purpose">The code is valid only with the same text.</param>
-    public string Make(Identity identity, string purpose = "")
+    public string Make(ApiIdentity identity, string purpose = "")
     {
         var code = TokenSeal.NewId();
         lock (_codes)
@@ -23,7 +23,7 @@ internal sealed class OneTimeCodes(TimeSpan life, TimeProvider time)
         return code;
     }
 
-    public Identity? Take(string code, string purpose = "")
+    public ApiIdentity? Take(string code, string purpose = "")
     {
         lock (_codes)
             return _codes.Remove(KeyOf(code, purpose), out var found) && time.GetElapsedTime(found.Made) < life ? found.Identity : null;

@@ -18,14 +18,14 @@ internal sealed class PasswordLogon(GatewayParts gateway, AccountOperations acco
         Convert.ToHexString(SHA256.HashData([.. user.Secret, .. user.Factor?.Secret ?? []]), 0, 8);
 
     /// <summary>Gives an identity the rights that its user has now. One whose second factor is missing has no role.</summary>
-    public Identity Describe(Identity identity, UserRecord user)
+    public ApiIdentity Describe(ApiIdentity identity, UserRecord user)
     {
         var factor = accounts.Users.FactorOf(user);
         return identity with { Role = factor == FactorState.Missing ? Role.None : user.Role, Factor = factor, Stamp = StampOf(user) };
     }
 
     /// <summary>The same for the identity of a token; null if its session has ended.</summary>
-    public Identity? Readmit(Identity claimed)
+    public ApiIdentity? Readmit(ApiIdentity claimed)
     {
         var ticket = claimed.FindDomainUser();
         var user = accounts.Users.Find(claimed.Name, ticket);
@@ -36,11 +36,11 @@ internal sealed class PasswordLogon(GatewayParts gateway, AccountOperations acco
     }
 
     /// <param name="code">Null if the user has given none.</param>
-    public async Task<Identity> LogOnAsync(string name, string password, string? code, string from, CancellationToken cancellation)
+    public async Task<ApiIdentity> LogOnAsync(string name, string password, string? code, string from, CancellationToken cancellation)
     {
         var user = await CheckAsync(name, password, from, cancellation)
             ?? throw new ApiException(401, "wrong user name or password", _domain.AdviceFor(name));
-        var identity = Describe(new Identity(IdentityKind.Person, user.Name, Role.None, from), user);
+        var identity = Describe(new ApiIdentity(IdentityKind.Person, user.Name, Role.None, from), user);
         identity = identity with { Issued = user.IssueAt(gateway.Time.GetUtcNow()) };
         if (user.Domain is var (_, ticket)) identity = DomainPasswords.WithTicket(identity, ticket);
         if (user.Factor is null) return identity;
@@ -70,7 +70,7 @@ internal sealed class PasswordLogon(GatewayParts gateway, AccountOperations acco
         }
 
         _throttle.Failed(shown, address);
-        gateway.Audit.Note(new Identity(IdentityKind.Person, user?.Name ?? shown, Role.None, from).Origin, "logon", "denied");
+        gateway.Audit.Note(new ApiIdentity(IdentityKind.Person, user?.Name ?? shown, Role.None, from).Origin, "logon", "denied");
         return null;
     }
 }

@@ -22,7 +22,7 @@ internal static class PersonalRoutes
     public static bool Includes(Route route) => All.Contains($"{route.Method} {route.Path}");
 
     /// <summary>Null if the caller may call the route.</summary>
-    public static ApiException? RefusalOf(Route route, Identity caller)
+    public static ApiException? RefusalOf(Route route, ApiIdentity caller)
     {
         if (caller.Kind == IdentityKind.Driver) return route.AdmitsDriver ? null : new(403, "this token is only for claims");
         if (caller.Role >= route.Role) return null;

@@ -20,7 +20,7 @@ internal sealed class RequestLimits
     public static void AllowBody(ApiCall call, long? bytesMax) =>
         call.Http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = bytesMax;
 
-    public void Count(Identity caller, TimeProvider time)
+    public void Count(ApiIdentity caller, TimeProvider time)
     {
         var (second, isStranger) = (time.GetTimestamp() / time.TimestampFrequency, caller.Kind == IdentityKind.Nobody);
         lock (_counts)

@@ -10,7 +10,7 @@ internal sealed class TokenOwners(GatewayParts gateway)
     private readonly TokenMakers _makers = new(gateway);
 
     /// <summary>Learns from the domain about one of its users. The token may come from another gateway.</summary>
-    public async ValueTask FollowAsync(Identity claimed, CancellationToken cancellation)
+    public async ValueTask FollowAsync(ApiIdentity claimed, CancellationToken cancellation)
     {
         var isFollowed = claimed.FindDomainUser() is { } user
             ? await gateway.Users.Standings.FollowAsync(user.Uid, claimed.Expires, cancellation)
@@ -19,7 +19,7 @@ internal sealed class TokenOwners(GatewayParts gateway)
     }
 
     /// <summary>The script with its present role; null if its token has ended.</summary>
-    public Identity? ReadmitScript(Identity claimed) =>
+    public ApiIdentity? ReadmitScript(ApiIdentity claimed) =>
         gateway.Administration.Known.Tokens.TryGetValue(claimed.Name, out var one) && one.Id == claimed.Id
         && _makers.RoleOf(one) is { } role
             ? claimed with { Role = role }

@@ -18,21 +18,21 @@ internal sealed class TokenSeal(ClusterSecret secret, TimeProvider time)
 
     public static string NewId() => Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(18));
 
-    public string Seal(Identity identity)
+    public string Seal(ApiIdentity identity)
     {
         var text = Prefix + Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(identity, ApiJson.Options));
         return $"{text}.{Sign(text)}";
     }
 
-    public string SealBriefly(Identity identity) => Seal(identity with { Expires = time.GetUtcNow() + Brief });
+    public string SealBriefly(ApiIdentity identity) => Seal(identity with { Expires = time.GetUtcNow() + Brief });
 
     /// <summary>Null if the token belongs to another cluster, or has expired.</summary>
-    public Identity? Open(string token)
+    public ApiIdentity? Open(string token)
     {
         if (token.Split('.', 2) is not [var text, var signature]) return null;
         if (!CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(Sign(text)), Encoding.UTF8.GetBytes(signature))) return null;
 
-        var identity = JsonSerializer.Deserialize<Identity>(Base64Url.DecodeFromChars(text.AsSpan(Prefix.Length)), ApiJson.Options);
+        var identity = JsonSerializer.Deserialize<ApiIdentity>(Base64Url.DecodeFromChars(text.AsSpan(Prefix.Length)), ApiJson.Options);
         return identity?.Expires > time.GetUtcNow() ? identity : null;
     }
 

@@ -13,7 +13,7 @@ internal sealed class Selections(TimeProvider time)
 
     private readonly OrderedDictionary<(string? User, string Id), (IReadOnlyList<string> Names, long Made)> _kept = [];
 
-    public string Add(Identity caller, IReadOnlyList<string> names)
+    public string Add(ApiIdentity caller, IReadOnlyList<string> names)
     {
         var id = TokenSeal.NewId();
         lock (_kept)
@@ -26,7 +26,7 @@ internal sealed class Selections(TimeProvider time)
     }
 
     /// <exception cref="ApiException">The caller has no such selection.</exception>
-    public IReadOnlyList<string> Take(Identity caller, string id)
+    public IReadOnlyList<string> Take(ApiIdentity caller, string id)
     {
         lock (_kept)
         {

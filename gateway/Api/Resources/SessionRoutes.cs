@@ -39,7 +39,7 @@ internal static class SessionRoutes
         : call.ChangeAsync(known => End(known, call.Identity));
 
     // Users without a role cannot fill the list, and so keep administrators from logging out.
-    private static AdministrationRecord End(AdministrationRecord known, Identity identity) =>
+    private static AdministrationRecord End(AdministrationRecord known, ApiIdentity identity) =>
         identity.Role == Role.None && known.EndedSessions.Count >= AdministrationRecord.EntriesMax / 2
             ? throw OperationException.LimitExceeded(AdministrationRecord.EntriesMax / 2, "logouts in twelve hours")
             : known with { EndedSessions = known.EndedSessions.SetItem(identity.Id, identity.Expires) };
@@ -75,7 +75,7 @@ internal sealed record Session(string Name, Role Role, DateTimeOffset Expires, s
     public static Session Of(string name, TokenRecord record, string? token = null) =>
         new(name, record.Role, record.Expires, token) { MadeBy = TokenMaker.Of(record.Id)?.Name };
 
-    public static Session Of(Identity identity, string? token) =>
+    public static Session Of(ApiIdentity identity, string? token) =>
         new(identity.Name, identity.Role, identity.Expires, token) { SecondFactor = identity.Factor };
 }
 

@@ -32,7 +32,7 @@ internal static class TokenRoutes
     {
         call.Subject = $"{UserName.ForLog(wanted.Name)}, {ApiJson.NameOf(wanted.Role)}";
         var token = await call.Operations.Tokens.AddAsync(wanted, MakerOf(call).ToId(TokenSeal.NewId()), call.Aborted);
-        var identity = new Identity(IdentityKind.Script, wanted.Name, token.Role) { Id = token.Id, Expires = token.Expires };
+        var identity = new ApiIdentity(IdentityKind.Script, wanted.Name, token.Role) { Id = token.Id, Expires = token.Expires };
         return Session.Of(wanted.Name, token, call.Api.Logons.Tokens.Seal(identity));
     }
 }

@@ -22,7 +22,7 @@ internal sealed class UpdateReadiness(ApiParts api)
     {
         if (node is null) return HasCaughtUp();
 
-        var viewer = new ApiCall(http, new Identity(IdentityKind.Machine, "readiness", Role.Viewer), api);
+        var viewer = new ApiCall(http, new ApiIdentity(IdentityKind.Machine, "readiness", Role.Viewer), api);
         return IsCaughtUp(node, (await ClusterRoutes.SurveyAsync(viewer)).Volumes);
     }
 

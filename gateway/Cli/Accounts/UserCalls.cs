@@ -38,7 +38,7 @@ internal sealed class UserCalls(Invocation run)
     public Task<IReadOnlyDictionary<string, uint>> ListGroupsAsync() => AskAsync<IReadOnlyDictionary<string, uint>>(
         async () => (await run.AskAsync<List<GroupReport>>($"GET groups")).Where(group => group.Name is not null)
             .ToDictionary(group => group.Name!, group => group.Gid),
-        async (_, control) => Administration.Read(await control.ReadAsync(AdministrationRecord.Key, run.Stop)).Groups);
+        async (_, control) => AdministrationStore.Read(await control.ReadAsync(AdministrationRecord.Key, run.Stop)).Groups);
 
     public async Task<T> AskAsync<T>(Func<Task<T>> online, Func<UserOperations, IControlPlane, Task<T>> offline)
     {

@@ -10,7 +10,7 @@ internal static class UserTokens
 {
     public static Task<List<Session>> ListAsync(Invocation run) => new UserCalls(run).AskAsync(
         () => run.AskAsync<List<Session>>($"GET tokens"),
-        async (_, control) => Administration.Read(await control.ReadAsync(AdministrationRecord.Key, run.Stop)).Tokens
+        async (_, control) => AdministrationStore.Read(await control.ReadAsync(AdministrationRecord.Key, run.Stop)).Tokens
             .OrderBy(token => token.Key, StringComparer.Ordinal).Select(token => Session.Of(token.Key, token.Value)).ToList());
 
     /// <summary>Names the tokens that have ended with a user, and those that end with nobody.</summary>

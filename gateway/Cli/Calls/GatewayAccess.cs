@@ -58,7 +58,7 @@ internal sealed class GatewayAccess(CommonSettings common, Func<string, string?>
     private ApiClient OpenWithSecret(ClusterSecret secret, HostPort gateway, string place, string distrust)
     {
         var seal = new TokenSeal(secret, TimeProvider.System);
-        var identity = new Identity(IdentityKind.Machine, environment("SUDO_USER") ?? Environment.UserName, Role.Administrator);
+        var identity = new ApiIdentity(IdentityKind.Machine, environment("SUDO_USER") ?? Environment.UserName, Role.Administrator);
         return new ApiClient(ClusterKey.Connect(secret), $"https://{gateway}", () => seal.SealBriefly(identity), place, distrust);
     }
 

@@ -85,7 +85,7 @@ public abstract class ApiFixture
         var words = operation.Split(' ', 2);
         using var request = new HttpRequestMessage(HttpMethod.Parse(words[0]), words[1]);
         request.Content = body is null ? null : body as HttpContent ?? JsonContent.Create(body);
-        token ??= new TokenSeal(Secret, TimeProvider.System).SealBriefly(new Identity(IdentityKind.Machine, "test", Role.Administrator));
+        token ??= new TokenSeal(Secret, TimeProvider.System).SealBriefly(new ApiIdentity(IdentityKind.Machine, "test", Role.Administrator));
         request.Headers.Authorization = new("Bearer", token);
         return await Http.SendAsync(request);
     }

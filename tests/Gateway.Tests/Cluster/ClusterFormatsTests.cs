@@ -124,7 +124,7 @@ public sealed class ClusterFormatsTests
     {
         await using var other = await AnnounceAsync("a", Format2);
         await using var formats = await StartAsync();
-        await using var settings = new Administration(Control, new BackgroundLoops(_time), NullLogger.Instance) { Formats = formats };
+        await using var settings = new AdministrationStore(Control, new BackgroundLoops(_time), NullLogger.Instance) { Formats = formats };
         await settings.ChangeAsync(known => known with { Webhook = "sealed", Syslog = new("host") }, default);
 
         await Assert.ThrowsAsync<OperationException>(() => settings.ChangeAsync(known => known with { WebhookFormat = WebhookFormat.Teams }, default));

@@ -22,7 +22,7 @@ public sealed class ControllerOutageTests : CsiFixture
         using var channel = Connect(SocketPath + "2");
         var client = new Controller.ControllerClient(channel);
 
-        Assert.That((await new Identity.IdentityClient(channel).ProbeAsync(new())).Ready, Is.True);
+        Assert.That((await new Gateway.Csi.V1.Identity.IdentityClient(channel).ProbeAsync(new())).Ready, Is.True);
         await RefusedAsync(StatusCode.Unavailable, () => client.CreateVolumeAsync(Request("a")));
         await RefusedAsync(StatusCode.Unavailable, () => client.DeleteVolumeAsync(new() { VolumeId = "files/a" }));
         await RefusedAsync(StatusCode.Unavailable, () => client.DeleteSnapshotAsync(new() { SnapshotId = "files@a" }));

@@ -14,7 +14,7 @@ public sealed class ControllerTests : CsiFixture
     [Test]
     public async Task The_driver_describes_itself()
     {
-        var identity = new Identity.IdentityClient(Channel);
+        var identity = new Gateway.Csi.V1.Identity.IdentityClient(Channel);
         Assert.That(await TwiceAsync(() => identity.GetPluginInfoAsync(new())) is { Name: "csi.nasgate.io", VendorVersion.Length: > 0 });
         Assert.That((await TwiceAsync(() => identity.ProbeAsync(new()))).Ready, Is.True);
         Assert.That((await TwiceAsync(() => identity.GetPluginCapabilitiesAsync(new()))).Capabilities, Has.Count.EqualTo(2));

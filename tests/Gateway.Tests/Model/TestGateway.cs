@@ -44,7 +44,7 @@ internal sealed class TestGateway : IDisposable
             Timeout = Patience.Max,
         };
         Api = new ApiSession(
-            _http, new TokenSeal(secret, Clock).SealBriefly(new Identity(IdentityKind.Machine, "test", Role.Administrator)));
+            _http, new TokenSeal(secret, Clock).SealBriefly(new ApiIdentity(IdentityKind.Machine, "test", Role.Administrator)));
         _running = UpProcess.RunAsync(_options, nodeCount: 1, witness: false, _stop.Token);
     }
 

@@ -46,7 +46,7 @@ public sealed class LeaverTests : JoinedFixture
     {
         var record = new TokenRecord(TokenSeal.NewId(), Role.Administrator, TimeProvider.System.GetUtcNow().AddDays(1));
         await Parts.Administration.ChangeAsync(known => known with { Tokens = known.Tokens.Clear().Add("old", record) }, default);
-        var old = new TokenSeal(Secret, TimeProvider.System).Seal(new Identity(IdentityKind.Script, "old", record.Role) { Id = record.Id, Expires = record.Expires });
+        var old = new TokenSeal(Secret, TimeProvider.System).Seal(new ApiIdentity(IdentityKind.Script, "old", record.Role) { Id = record.Id, Expires = record.Expires });
         string[] staying = [old, await MakeTokenAsync("child", old), await MakeTokenAsync("local", null)];
         await MakeTokenAsync("own", await AddPersonAsync(verb, "administrator"));
         Assert.That(await RunAsync("token list"), Does.Match("child .* script:old").And.Match("local .* machine:test").And.Match("old .* unknown"));

@@ -61,7 +61,7 @@ public sealed class LogonsTests : ApiFixture
     [Test]
     public async Task Foreign_expired_and_altered_tokens_are_refused()
     {
-        var (seal, root) = (new TokenSeal(Secret, TimeProvider.System), new Identity(IdentityKind.Machine, "x", Role.Administrator));
+        var (seal, root) = (new TokenSeal(Secret, TimeProvider.System), new ApiIdentity(IdentityKind.Machine, "x", Role.Administrator));
         var altered = $"{seal.SealBriefly(root).Split('.')[0]}.{seal.SealBriefly(root with { Role = Role.Viewer }).Split('.')[1]}";
         foreach (var token in new[] { new TokenSeal(ControlDirectory.Secret(), TimeProvider.System).SealBriefly(root), seal.Seal(root), altered, ".", "x" })
             Assert.That(await StatusAsync("GET users", null, token), Is.EqualTo(401), token);

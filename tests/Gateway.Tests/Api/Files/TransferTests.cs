@@ -140,7 +140,7 @@ public sealed class TransferTests : ApiFixture
     private async Task<HttpResponseMessage> GetAsync(HttpMethod method, string path, params (string Name, string Value)[] headers)
     {
         using var request = new HttpRequestMessage(method, Content + path);
-        var identity = new Identity(IdentityKind.Machine, "test", Role.Administrator);
+        var identity = new ApiIdentity(IdentityKind.Machine, "test", Role.Administrator);
         request.Headers.Authorization = new("Bearer", new TokenSeal(Secret, TimeProvider.System).SealBriefly(identity));
         foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
         return await Http.SendAsync(request);

@@ -6,7 +6,7 @@ namespace Gateway.Api.Access;
 
 /// <summary>The caller of the API. A token is a signed identity.</summary>
 /// <param name="From">The address of the client.</param>
-internal sealed record Identity(IdentityKind Kind, string Name, Role Role, string From = "")
+internal sealed record ApiIdentity(IdentityKind Kind, string Name, Role Role, string From = "")
 {
     /// <summary>Distinguishes the tokens of one name, so that each can be revoked.</summary>
     public string Id { get; init; } = "";

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Cluster;
 
 /// <summary>Follows and changes the <see cref="AdministrationRecord"/>. Any thread.</summary>
-internal sealed class Administration : IAsyncDisposable
+internal sealed class AdministrationStore : IAsyncDisposable
 {
     private readonly IControlPlane _control;
     private readonly TimeProvider _time;
@@ -14,7 +14,7 @@ internal sealed class Administration : IAsyncDisposable
     private volatile AdministrationRecord _known = new();
     private long _version = -1;
 
-    public Administration(IControlPlane control, BackgroundLoops loops, ILogger logger)
+    public AdministrationStore(IControlPlane control, BackgroundLoops loops, ILogger logger)
     {
         (_control, _time) = (control, loops.Time);
         _watch = new ControlWatch(
