@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { build } from "esbuild";
 
-const outdir = process.argv[2] ?? "../gateway/Api/Console";
+const outdir = process.argv[2] ?? "../gateway/Administration/Api/Console";
 await build({
   entryPoints: ["src/main.tsx", "src/index.html", "src/icon.svg"],
   loader: { ".html": "copy", ".svg": "copy", ".woff2": "file" },

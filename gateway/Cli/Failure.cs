@@ -1,6 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Gateway.Api;
+using Gateway.Administration.Api;
 using Gateway.Replication.Control;
 
 namespace Gateway.Cli;

@@ -1,6 +1,6 @@
 using System.Net;
-using Gateway.Addresses;
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
+using Gateway.Network.Addresses;
 using Gateway.Replication.Control;
 using Microsoft.Extensions.Logging;
 
@@ -55,7 +55,7 @@ internal sealed class AddressWatch : IAsyncDisposable
         }
         catch (StartException error)
         {
-            Cluster.Log.RecordNotFollowed(_logger, error.Message);
+            Cluster.Records.Log.RecordNotFollowed(_logger, error.Message);
             return;
         }
 

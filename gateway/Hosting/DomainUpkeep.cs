@@ -1,8 +1,8 @@
-using Gateway.Cluster;
-using Gateway.Machines;
-using Gateway.Realms;
+using Gateway.Cluster.Domain;
+using Gateway.Cluster.Machines;
+using Gateway.Cluster.Records;
+using Gateway.Identity.Users.Domains;
 using Gateway.Replication.Control;
-using Gateway.Users.Domains;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Hosting;

@@ -1,16 +1,18 @@
-using Gateway.Addresses;
-using Gateway.Audit;
-using Gateway.Cluster;
+using Gateway.Cluster.Domain;
+using Gateway.Cluster.Machines.Disks;
+using Gateway.Cluster.Machines.Members;
+using Gateway.Cluster.Records;
 using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
-using Gateway.Machines.Disks;
-using Gateway.Machines.Members;
-using Gateway.Realms;
+using Gateway.Hosting.Serving;
+using Gateway.Hosting.Volumes;
+using Gateway.Identity.Users;
+using Gateway.Network.Addresses;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
 using Gateway.Settings;
-using Gateway.Users;
+using Gateway.Telemetry.Audit;
 
 namespace Gateway.Hosting;
 

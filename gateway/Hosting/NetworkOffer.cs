@@ -1,6 +1,7 @@
 using System.Net;
-using Gateway.Addresses;
-using Gateway.Discovery;
+using Gateway.Hosting.Serving;
+using Gateway.Network.Addresses;
+using Gateway.Network.Discovery;
 using Gateway.Settings;
 using Gateway.Smb.Trees;
 

@@ -1,7 +1,7 @@
 using System.Net;
-using Gateway.Addresses;
-using Gateway.Cluster;
-using Gateway.Discovery;
+using Gateway.Cluster.Records;
+using Gateway.Network.Addresses;
+using Gateway.Network.Discovery;
 using Gateway.Replication.Control;
 using Microsoft.Extensions.Logging;
 
@@ -104,7 +104,7 @@ internal sealed class NetworkPresence : IAsyncDisposable
             if (lost.Number < DiscoveryRecord.NumberMax)
             {
                 var next = await Name.ChangeAsync(now => now == lost ? now with { Number = now.Number + 1 } : now, stop);
-                Discovery.Log.Renamed(_logger, lost.NameInUse(), next.NameInUse());
+                Network.Discovery.Log.Renamed(_logger, lost.NameInUse(), next.NameInUse());
                 return;
             }
         }
@@ -113,6 +113,6 @@ internal sealed class NetworkPresence : IAsyncDisposable
             // The watch reports that. The next look tries again.
         }
 
-        if (_reportedName != lost.NameInUse()) Discovery.Log.NameTaken(_logger, _reportedName = lost.NameInUse());
+        if (_reportedName != lost.NameInUse()) Network.Discovery.Log.NameTaken(_logger, _reportedName = lost.NameInUse());
     }
 }

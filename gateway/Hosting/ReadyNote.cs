@@ -1,11 +1,13 @@
 using System.Globalization;
 using System.Net;
 using System.Text;
-using Gateway.Admin;
+using Gateway.Cluster.Reports;
 using Gateway.FileSystem;
+using Gateway.Hosting.Serving;
+using Gateway.Hosting.Volumes;
+using Gateway.Identity.Users;
+using Gateway.Network.Sockets;
 using Gateway.Settings;
-using Gateway.Sockets;
-using Gateway.Users;
 
 namespace Gateway.Hosting;
 

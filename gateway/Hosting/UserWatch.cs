@@ -1,6 +1,6 @@
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
+using Gateway.Identity.Users;
 using Gateway.Replication.Control;
-using Gateway.Users;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Hosting;

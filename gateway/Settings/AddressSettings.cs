@@ -3,8 +3,8 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
-using Gateway.Addresses;
-using Gateway.Sockets;
+using Gateway.Network.Addresses;
+using Gateway.Network.Sockets;
 
 namespace Gateway.Settings;
 

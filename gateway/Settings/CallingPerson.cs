@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Gateway.Users;
+using Gateway.Identity.Users;
 
 namespace Gateway.Settings;
 

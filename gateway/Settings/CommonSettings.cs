@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
 using Gateway.FileSystem;
-using Gateway.Users;
+using Gateway.Identity.Users;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Settings;

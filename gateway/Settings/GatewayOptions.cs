@@ -1,11 +1,11 @@
 using System.Collections.Frozen;
 using System.Net;
-using Gateway.Addresses;
+using Gateway.Network.Addresses;
+using Gateway.Network.Sockets;
 using Gateway.Nfs.Exports;
 using Gateway.Replication;
 using Gateway.Replication.Links.Tls;
 using Gateway.Replication.Owner;
-using Gateway.Sockets;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Settings;
@@ -150,7 +150,7 @@ internal sealed record GatewayOptions
 /// <summary>The options of a backend node.</summary>
 internal sealed record NodeOptions
 {
-    /// <inheritdoc cref="Cluster.NodeRecord.Location"/>
+    /// <inheritdoc cref="Cluster.Records.NodeRecord.Location"/>
     public string? Location { get; init; }
 
     public double? Weight { get; init; }

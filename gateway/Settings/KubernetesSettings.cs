@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
-using Gateway.Addresses;
-using Gateway.Sockets;
+using Gateway.Network.Addresses;
+using Gateway.Network.Sockets;
 
 namespace Gateway.Settings;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Gateway.Sockets;
+using Gateway.Network.Sockets;
 
 namespace Gateway.Settings;
 

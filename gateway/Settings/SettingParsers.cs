@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
-using Gateway.Sockets;
+using Gateway.Network.Sockets;
 
 namespace Gateway.Settings;
 
@@ -69,13 +69,13 @@ internal static partial class SettingParsers
     }
 
     /// <summary>An address or a name, with a port.</summary>
-    public static bool HostPort(string text, out HostPort? place) => Sockets.HostPort.TryParse(text, out place);
+    public static bool HostPort(string text, out HostPort? place) => Network.Sockets.HostPort.TryParse(text, out place);
 
     /// <summary>An address or a name, with or without a port.</summary>
     public static bool HostAndMaybePort(string text, out string? place)
     {
         place = text;
-        return Sockets.HostPort.TryParse(text, 1, out _);
+        return Network.Sockets.HostPort.TryParse(text, 1, out _);
     }
 
     public static bool NodeId(string text, out string? id)

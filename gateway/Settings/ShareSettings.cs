@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Gateway.FileSystem.Security;
+using Gateway.Identity.Users;
 using Gateway.Smb.Names;
 using Gateway.Smb.Trees;
-using Gateway.Users;
 
 namespace Gateway.Settings;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net;
-using Gateway.Sockets;
+using Gateway.Network.Sockets;
 
 namespace Gateway.Settings;
 

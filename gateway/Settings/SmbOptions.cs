@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
+using Gateway.Network.Sockets;
 using Gateway.Smb;
-using Gateway.Sockets;
 
 namespace Gateway.Settings;
 

@@ -1,5 +1,5 @@
+using Gateway.Network.Sockets;
 using Gateway.Replication.Wire;
-using Gateway.Sockets;
 
 namespace Gateway.Smb;
 

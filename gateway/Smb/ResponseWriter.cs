@@ -1,8 +1,8 @@
 using System.Buffers;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.Cryptography;
 using Gateway.Smb.Connections;
-using Gateway.Sockets;
 
 namespace Gateway.Smb;
 

@@ -1,7 +1,7 @@
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Connections;
-using Gateway.Sockets;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Smb;
 

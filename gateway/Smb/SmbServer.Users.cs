@@ -1,7 +1,7 @@
+using Gateway.Identity.Users;
 using Gateway.Smb.Opens;
 using Gateway.Smb.Sessions;
-using Gateway.Telemetry;
-using Gateway.Users;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Smb;
 

@@ -1,6 +1,6 @@
 using Gateway.FileSystem.Trees;
 using Gateway.Smb.Trees;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Smb;
 

@@ -1,13 +1,13 @@
 using System.Net;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
+using Gateway.Identity.Users;
+using Gateway.Network.Sockets;
 using Gateway.Smb.Authentication;
 using Gateway.Smb.Opens;
 using Gateway.Smb.Sessions;
 using Gateway.Smb.Trees;
-using Gateway.Sockets;
-using Gateway.Telemetry;
-using Gateway.Users;
+using Gateway.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Smb;

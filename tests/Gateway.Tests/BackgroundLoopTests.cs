@@ -1,9 +1,9 @@
-using Gateway.Alerts;
-using Gateway.Cluster;
+using Gateway.Cluster.Alerts;
+using Gateway.Cluster.Records;
 using Gateway.Replication.Control;
 using Gateway.Replication.Tests.Store;
+using Gateway.Tests.Identity.Users;
 using Gateway.Tests.Nfs.Rpc;
-using Gateway.Tests.Users;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

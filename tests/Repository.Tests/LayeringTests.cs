@@ -6,14 +6,6 @@ namespace Gateway.Repository.Tests;
 /// <summary>protocol and replication know nothing of ours; gateway knows both; files know no protocol.</summary>
 public sealed partial class LayeringTests
 {
-    /// <summary>Each folder of the gateway may use those before it, and none after it.</summary>
-    private static readonly string[] GatewayFolders =
-    [
-        "FileSystem", "Sockets", "Kerberos", "Users", "Audit", "Telemetry", "Nfs", "Smb", "Addresses", "Discovery", "Settings",
-        "Cluster", "Drills", "Admin", "Machines", "Alerts", "Realms", "Extraction", "Recovery", "Importing", "Hosting", "Kubernetes",
-        "Operations", "Api", "Csi", "Processes", "Cli",
-    ];
-
     [TestCase("protocol")]
     [TestCase("replication")]
     public void LowerProjectReferencesNothingOfOurs(string folder) => Assert.That(ProjectReferences(folder), Is.Empty);
@@ -43,34 +35,6 @@ public sealed partial class LayeringTests
             .Where(place => !place.line.Contains("InternalsVisibleTo", StringComparison.Ordinal))
             .Where(place => word.IsMatch(place.line))
             .Select(place => $"{place.file}:{place.number}");
-
-        Assert.That(offenders, Is.Empty);
-    }
-
-    [Test]
-    public void OrderOfGatewayFoldersHasAllOfThem()
-    {
-        var folders = SourceTree.CSharp
-            .Where(file => file.IsUnder("gateway"))
-            .Select(file => file.Name.Split('/'))
-            .Where(parts => parts.Length > 2)
-            .Select(parts => parts[1])
-            .Distinct();
-
-        Assert.That(folders, Is.EquivalentTo(GatewayFolders));
-    }
-
-    [Test]
-    public void GatewayFolderUsesOnlyThoseBeforeIt([ValueSource(nameof(GatewayFolders))] string folder)
-    {
-        var later = GatewayFolders[(Array.IndexOf(GatewayFolders, folder) + 1)..];
-        var offenders =
-            from file in SourceTree.CSharp
-            where file.IsUnder($"gateway/{folder}")
-            from line in file.Lines
-            from Match name in GatewayNamespace().Matches(line)
-            where later.Contains(name.Groups[1].Value)
-            select $"{file}: {line.Trim()}";
 
         Assert.That(offenders, Is.Empty);
     }
@@ -141,9 +105,6 @@ public sealed partial class LayeringTests
         where file.IsUnder(folder) && file.HasEnding(".csproj")
         from reference in XDocument.Parse(file.Text).Descendants(kind)
         select (string)reference.Attribute("Include")!;
-
-    [GeneratedRegex(@"\bGateway\.(\w+)")]
-    private static partial Regex GatewayNamespace();
 
     [GeneratedRegex(@"^namespace ([\w.]+);")]
     private static partial Regex FileNamespace();

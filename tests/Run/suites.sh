@@ -158,7 +158,7 @@ domain_browser() {
 console() {
   command -v npm >/dev/null || need_packages npm || { fail console "npm is missing"; return; }
   step console sh -ec 'cd console; npm ci --ignore-scripts --no-audit; npm run check; rm -rf ../artifacts/console
-    npm run build ../artifacts/console; diff -rq ../artifacts/console ../gateway/Api/Console'
+    npm run build ../artifacts/console; diff -rq ../artifacts/console ../gateway/Administration/Api/Console'
 }
 
 # smbtorture [--update] [SUITE...]: against gateways in network namespaces.

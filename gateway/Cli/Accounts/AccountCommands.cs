@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Gateway.Api.Files;
-using Gateway.Api.Resources;
-using Gateway.Api.Transport;
+using Gateway.Administration.Api.Files;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Api.Transport;
 using Gateway.Cli.Calls;
 using Gateway.Settings;
 

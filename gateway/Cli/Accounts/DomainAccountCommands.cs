@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Gateway.Api;
+using Gateway.Administration.Api;
+using Gateway.Administration.Operations.Accounts;
 using Gateway.Cli.Calls;
-using Gateway.Operations;
-using Gateway.Users.Domains;
+using Gateway.Identity.Users.Domains;
 
 namespace Gateway.Cli.Accounts;
 

@@ -1,10 +1,10 @@
 using System.CommandLine;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Operations.Accounts;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Files;
 using Gateway.Cli.Printing;
-using Gateway.Operations;
-using Gateway.Realms;
+using Gateway.Cluster.Domain;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Accounts;

@@ -1,8 +1,8 @@
 using System.CommandLine;
+using Gateway.Administration.Operations.Accounts;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Operations;
-using Gateway.Realms;
+using Gateway.Cluster.Domain;
 using Spectre.Console;
 
 namespace Gateway.Cli.Accounts;

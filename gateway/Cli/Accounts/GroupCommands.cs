@@ -1,8 +1,8 @@
 using System.CommandLine;
+using Gateway.Administration.Operations.Accounts;
 using Gateway.Cli.Calls;
 using Gateway.FileSystem;
-using Gateway.Operations;
-using Gateway.Users;
+using Gateway.Identity.Users;
 
 namespace Gateway.Cli.Accounts;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Gateway.FileSystem;
+using Gateway.Identity.Users;
 using Gateway.Settings;
-using Gateway.Users;
 
 namespace Gateway.Cli.Accounts;
 

@@ -1,6 +1,6 @@
-using Gateway.Alerts;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.Cluster.Alerts;
 using Spectre.Console;
 
 namespace Gateway.Cli.Accounts;

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Gateway.Api.Resources;
-using Gateway.Api.Transport;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Api.Transport;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.Settings;

@@ -1,8 +1,8 @@
+using Gateway.Administration.Operations.Accounts;
 using Gateway.Cli.Calls;
-using Gateway.Cluster;
-using Gateway.Operations;
+using Gateway.Cluster.Records;
+using Gateway.Identity.Users;
 using Gateway.Replication.Control;
-using Gateway.Users;
 
 namespace Gateway.Cli.Accounts;
 

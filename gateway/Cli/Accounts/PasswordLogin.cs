@@ -1,6 +1,6 @@
-using Gateway.Api.Client;
-using Gateway.Api.Resources;
-using Gateway.Users;
+using Gateway.Administration.Api.Client;
+using Gateway.Administration.Api.Resources;
+using Gateway.Identity.Users;
 
 namespace Gateway.Cli.Accounts;
 

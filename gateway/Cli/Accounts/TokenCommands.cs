@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Operations.Accounts;
 using Gateway.Cli.Calls;
-using Gateway.Operations;
 
 namespace Gateway.Cli.Accounts;
 

@@ -1,10 +1,10 @@
-using Gateway.Admin;
-using Gateway.Api.Client;
+using Gateway.Administration.Api.Client;
+using Gateway.Administration.Operations.Accounts;
 using Gateway.Cli.Calls;
-using Gateway.Cluster;
-using Gateway.Operations;
+using Gateway.Cluster.Records;
+using Gateway.Cluster.Reports;
+using Gateway.Identity.Users;
 using Gateway.Replication.Control;
-using Gateway.Users;
 
 namespace Gateway.Cli.Accounts;
 

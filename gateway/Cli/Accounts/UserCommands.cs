@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Gateway.Cli.Calls;
+using Gateway.Identity.Users;
 using Gateway.Settings;
-using Gateway.Users;
 
 namespace Gateway.Cli.Accounts;
 

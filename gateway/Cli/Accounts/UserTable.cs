@@ -1,8 +1,8 @@
-using Gateway.Admin;
-using Gateway.Api;
+using Gateway.Administration.Api;
 using Gateway.Cli.Calls;
+using Gateway.Cluster.Reports;
 using Gateway.FileSystem;
-using Gateway.Users;
+using Gateway.Identity.Users;
 
 namespace Gateway.Cli.Accounts;
 

@@ -1,7 +1,7 @@
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Calls;
-using Gateway.Cluster;
-using Gateway.Users;
+using Gateway.Cluster.Records;
+using Gateway.Identity.Users;
 
 namespace Gateway.Cli.Accounts;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Gateway.Cluster;
-using Gateway.Machines;
-using Gateway.Machines.Etcd;
+using Gateway.Cluster.Machines;
+using Gateway.Cluster.Machines.Etcd;
+using Gateway.Cluster.Records;
 using Gateway.Replication;
 using Gateway.Replication.Control;
 using Gateway.Settings;

@@ -1,5 +1,5 @@
-using Gateway.Operations;
-using Gateway.Users.Domains;
+using Gateway.Administration.Operations.Accounts;
+using Gateway.Identity.Users.Domains;
 
 namespace Gateway.Cli.Calls;
 

@@ -1,11 +1,11 @@
 using System.CommandLine;
-using Gateway.Api.Access;
-using Gateway.Api.Client;
-using Gateway.Api.Transport;
+using Gateway.Administration.Api.Access;
+using Gateway.Administration.Api.Client;
+using Gateway.Administration.Api.Transport;
+using Gateway.Identity.Users;
+using Gateway.Network.Sockets;
 using Gateway.Replication.Links;
 using Gateway.Settings;
-using Gateway.Sockets;
-using Gateway.Users;
 
 namespace Gateway.Cli.Calls;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
-using Gateway.Cluster;
-using Gateway.Hosting;
-using Gateway.Machines;
+using Gateway.Cluster.Machines;
+using Gateway.Cluster.Records;
+using Gateway.Hosting.Serving;
 using Gateway.Replication.Links;
 using Gateway.Settings;
 

@@ -1,5 +1,5 @@
+using Gateway.Administration.Operations.History;
 using Gateway.FileSystem.History;
-using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Calls;

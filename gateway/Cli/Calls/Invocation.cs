@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Gateway.Api.Client;
-using Gateway.Api.Transport;
+using Gateway.Administration.Api.Client;
+using Gateway.Administration.Api.Transport;
 using Gateway.Cli.Printing;
 using Gateway.Settings;
 using Spectre.Console;

@@ -1,6 +1,6 @@
 using System.Text;
-using Gateway.Admin;
-using Gateway.Operations;
+using Gateway.Administration.Operations;
+using Gateway.Cluster.Reports;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Calls;

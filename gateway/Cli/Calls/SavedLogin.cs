@@ -1,10 +1,10 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
-using Gateway.Api;
-using Gateway.Api.Client;
-using Gateway.Api.Transport;
-using Gateway.Cluster;
+using Gateway.Administration.Api;
+using Gateway.Administration.Api.Client;
+using Gateway.Administration.Api.Transport;
+using Gateway.Cluster.Records;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Calls;

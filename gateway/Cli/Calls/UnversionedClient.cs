@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Gateway.Admin;
+using Gateway.Cluster.Reports;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Calls;

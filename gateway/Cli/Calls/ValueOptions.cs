@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Gateway.Identity.Users;
 using Gateway.Settings;
-using Gateway.Users;
 
 namespace Gateway.Cli.Calls;
 
@@ -35,7 +35,7 @@ internal static class ValueOptions
             : Refuse<long?>(result, PointInTimeText.MistakeIn(text, TimeProvider.System)));
 
     public static Option<Role?> Role(string description) => Make<Role?>("--role", description, "ROLE", (text, result) =>
-        text.Equals("admin", StringComparison.OrdinalIgnoreCase) ? Users.Role.Administrator
+        text.Equals("admin", StringComparison.OrdinalIgnoreCase) ? Identity.Users.Role.Administrator
 
         // The runtime would add up "viewer,operator" to an administrator.
         : !text.Contains(',') && Enum.TryParse<Role>(text, ignoreCase: true, out var role) && Enum.IsDefined(role) ? role

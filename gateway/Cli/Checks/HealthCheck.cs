@@ -1,11 +1,11 @@
 using System.CommandLine;
-using Gateway.Admin;
-using Gateway.Alerts;
-using Gateway.Api.Client;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Client;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Operations.Sharing;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Files;
-using Gateway.Operations.Sharing;
+using Gateway.Cluster.Alerts;
+using Gateway.Cluster.Reports;
 
 namespace Gateway.Cli.Checks;
 

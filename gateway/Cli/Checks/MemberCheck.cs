@@ -1,5 +1,5 @@
-using Gateway.Machines;
-using Gateway.Machines.Twins;
+using Gateway.Cluster.Machines;
+using Gateway.Cluster.Machines.Twins;
 
 namespace Gateway.Cli.Checks;
 

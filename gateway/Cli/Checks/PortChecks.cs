@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Gateway.Admin;
-using Gateway.Hosting;
+using Gateway.Cluster.Reports;
+using Gateway.Hosting.Serving;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Portmap;
 using Gateway.Settings;
-using Gateway.Sockets;
 
 namespace Gateway.Cli.Checks;
 

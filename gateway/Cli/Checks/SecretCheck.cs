@@ -1,4 +1,4 @@
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Checks;

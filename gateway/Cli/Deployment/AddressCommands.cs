@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Net;
-using Gateway.Api.Resources;
-using Gateway.Api.Transport;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Api.Transport;
+using Gateway.Administration.Operations.Addresses;
 using Gateway.Cli.Calls;
-using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

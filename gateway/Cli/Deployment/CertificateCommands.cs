@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
 using Gateway.Replication.Links.Tls;
 using Gateway.Settings;
 

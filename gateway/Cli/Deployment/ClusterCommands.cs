@@ -2,7 +2,7 @@ using System.CommandLine;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Files;
 using Gateway.Cli.Printing;
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Gateway.Csi;
+using Gateway.Kubernetes.Csi;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

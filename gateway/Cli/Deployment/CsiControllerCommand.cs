@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Gateway.Cli.Calls;
-using Gateway.Csi;
-using Gateway.Processes;
+using Gateway.Cli.Processes;
+using Gateway.Kubernetes.Csi;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Cluster;
-using Gateway.Csi;
+using Gateway.Cluster.Records;
+using Gateway.Kubernetes.Csi;
 using Gateway.Replication.Links;
 using Gateway.Settings;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Gateway.Processes;
+using Gateway.Cli.Processes;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

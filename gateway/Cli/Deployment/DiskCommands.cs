@@ -1,8 +1,9 @@
 using System.CommandLine;
-using Gateway.Admin;
+using Gateway.Administration.Operations.Machines;
+using Gateway.Administration.Operations.Volumes;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Operations;
+using Gateway.Cluster.Reports;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

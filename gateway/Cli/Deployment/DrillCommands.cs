@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Net;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Calls;
-using Gateway.Drills;
+using Gateway.Cluster.Drills;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

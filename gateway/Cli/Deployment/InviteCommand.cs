@@ -1,7 +1,7 @@
 using System.CommandLine;
+using Gateway.Administration.Operations.Machines;
 using Gateway.Cli.Calls;
-using Gateway.Machines;
-using Gateway.Operations;
+using Gateway.Cluster.Machines;
 
 namespace Gateway.Cli.Deployment;
 

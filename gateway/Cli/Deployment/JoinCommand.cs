@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Machines;
-using Gateway.Machines.Joining;
+using Gateway.Cluster.Machines;
+using Gateway.Cluster.Machines.Joining;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using Gateway.Cli.Calls;
-using Gateway.Hosting;
-using Gateway.Machines;
-using Gateway.Machines.Etcd;
-using Gateway.Machines.Joining;
+using Gateway.Cluster.Machines;
+using Gateway.Cluster.Machines.Etcd;
+using Gateway.Cluster.Machines.Joining;
+using Gateway.Hosting.Serving;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

@@ -1,4 +1,4 @@
-using Gateway.Admin;
+using Gateway.Cluster.Reports;
 
 namespace Gateway.Cli.Deployment;
 

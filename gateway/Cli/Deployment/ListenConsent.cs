@@ -1,9 +1,9 @@
 using System.Net;
+using Gateway.Administration.Operations.Sharing;
 using Gateway.Cli.Calls;
-using Gateway.Cluster;
-using Gateway.Machines;
+using Gateway.Cluster.Machines;
+using Gateway.Cluster.Records;
 using Gateway.Nfs.Exports;
-using Gateway.Operations;
 using Gateway.Replication.Control;
 using Gateway.Settings;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Gateway.Admin;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.Cluster.Reports;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

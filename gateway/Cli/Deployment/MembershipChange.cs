@@ -1,7 +1,7 @@
-using Gateway.Admin;
+using Gateway.Administration.Operations.Volumes;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Operations;
+using Gateway.Cluster.Reports;
 
 namespace Gateway.Cli.Deployment;
 

@@ -1,6 +1,6 @@
-using Gateway.Admin;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.Cluster.Reports;
 
 namespace Gateway.Cli.Deployment;
 

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Net;
-using Gateway.Processes;
+using Gateway.Cli.Processes;
+using Gateway.Network.Sockets;
 using Gateway.Replication.Trays;
 using Gateway.Settings;
-using Gateway.Sockets;
 
 namespace Gateway.Cli.Deployment;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Gateway.Admin;
+using Gateway.Administration.Operations.Volumes;
 using Gateway.Cli.Calls;
-using Gateway.Operations;
+using Gateway.Cluster.Reports;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Gateway.Admin;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.Cluster.Reports;
 
 namespace Gateway.Cli.Deployment;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Gateway.Cluster;
-using Gateway.Recovery;
+using Gateway.Cluster.Records;
+using Gateway.Cluster.Recovery;
 using Gateway.Replication.Control;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Links;

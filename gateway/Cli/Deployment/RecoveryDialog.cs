@@ -1,5 +1,5 @@
 using Gateway.Cli.Printing;
-using Gateway.Recovery;
+using Gateway.Cluster.Recovery;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

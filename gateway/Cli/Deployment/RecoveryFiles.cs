@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using Gateway.Cli.Calls;
-using Gateway.Cluster;
-using Gateway.Machines;
+using Gateway.Cluster.Machines;
+using Gateway.Cluster.Records;
 using Gateway.Replication.Links;
 using Gateway.Settings;
 

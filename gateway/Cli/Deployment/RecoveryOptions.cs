@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Net;
 using Gateway.Cli.Calls;
-using Gateway.Cluster;
-using Gateway.Recovery;
+using Gateway.Cluster.Records;
+using Gateway.Cluster.Recovery;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Gateway.Cluster;
-using Gateway.Hosting;
-using Gateway.Recovery;
+using Gateway.Cluster.Records;
+using Gateway.Cluster.Recovery;
+using Gateway.Hosting.Nodes;
 using Gateway.Replication;
 using Gateway.Replication.Links;
 using Gateway.Replication.Links.Tls;

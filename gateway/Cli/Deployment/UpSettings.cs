@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Gateway.Cli.Calls;
-using Gateway.Machines;
+using Gateway.Cluster.Machines;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

@@ -1,4 +1,4 @@
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;

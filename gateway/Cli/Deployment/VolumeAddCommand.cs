@@ -1,10 +1,10 @@
 using System.CommandLine;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Operations.Volumes;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.FileSystem;
 using Gateway.Hosting;
-using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;

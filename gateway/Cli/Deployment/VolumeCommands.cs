@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.Settings;

@@ -1,12 +1,12 @@
 using System.CommandLine;
-using Gateway.Admin;
-using Gateway.Api.Client;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Client;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Operations.Volumes;
 using Gateway.Cli.Calls;
-using Gateway.Operations;
+using Gateway.Cluster.Reports;
+using Gateway.Network.Sockets;
 using Gateway.Replication.Trays;
 using Gateway.Settings;
-using Gateway.Sockets;
 
 namespace Gateway.Cli.Deployment;
 

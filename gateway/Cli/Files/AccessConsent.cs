@@ -1,9 +1,9 @@
 using System.Globalization;
+using Gateway.Administration.Operations.Grants;
+using Gateway.Administration.Operations.Sharing;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.FileSystem.Security;
-using Gateway.Operations;
-using Gateway.Operations.Sharing;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Gateway.Api;
+using Gateway.Administration.Api;
+using Gateway.Administration.Operations.Claims;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Operations.Claims;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Operations;
 
 namespace Gateway.Cli.Files;
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
+using Gateway.Administration.Operations.Grants;
+using Gateway.Administration.Operations.Sharing;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Operations;
-using Gateway.Operations.Sharing;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;

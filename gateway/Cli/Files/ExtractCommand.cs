@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Extraction;
+using Gateway.Cluster.Extraction;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;

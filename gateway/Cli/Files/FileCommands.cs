@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Gateway.Api.Files;
+using Gateway.Administration.Api.Files;
 using Gateway.Cli.Calls;
 
 namespace Gateway.Cli.Files;

@@ -1,5 +1,5 @@
 using System.Text;
-using Gateway.Api.Files;
+using Gateway.Administration.Api.Files;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.FileSystem;

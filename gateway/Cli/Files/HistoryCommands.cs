@@ -1,10 +1,10 @@
 using System.CommandLine;
-using Gateway.Admin;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Operations.History;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.Cluster.Reports;
 using Gateway.FileSystem.Trees;
-using Gateway.Operations;
 using Gateway.Settings;
 using Spectre.Console;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
+using Gateway.Administration.Operations.Sharing;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Operations.Sharing;
 using Gateway.Settings;
 using Gateway.Smb.Trees;
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
-using Gateway.Api;
+using Gateway.Administration.Api;
+using Gateway.Administration.Importing;
+using Gateway.Administration.Operations.Sharing;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Importing;
-using Gateway.Operations.Sharing;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;

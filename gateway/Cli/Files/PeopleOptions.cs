@@ -1,8 +1,8 @@
 using System.CommandLine;
+using Gateway.Administration.Operations.Grants;
 using Gateway.Cli.Calls;
-using Gateway.Operations;
+using Gateway.Identity.Users;
 using Gateway.Settings;
-using Gateway.Users;
 
 namespace Gateway.Cli.Files;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
+using Gateway.Administration.Operations.Grants;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;

@@ -1,7 +1,7 @@
+using Gateway.Administration.Operations.Grants;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.FileSystem;
-using Gateway.Operations;
 
 namespace Gateway.Cli.Files;
 

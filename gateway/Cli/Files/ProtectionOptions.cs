@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Gateway.Api;
+using Gateway.Administration.Api;
 using Gateway.Cli.Calls;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;

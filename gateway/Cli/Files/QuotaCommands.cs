@@ -1,8 +1,8 @@
 using System.CommandLine;
+using Gateway.Administration.Operations.Quotas;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.FileSystem.Tables;
-using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;

@@ -1,11 +1,11 @@
 using System.Globalization;
-using Gateway.Api;
+using Gateway.Administration.Api;
+using Gateway.Administration.Operations.Quotas;
 using Gateway.Cli.Accounts;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Operations;
-using Gateway.Users;
-using Gateway.Users.Domains;
+using Gateway.Identity.Users;
+using Gateway.Identity.Users.Domains;
 
 namespace Gateway.Cli.Files;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Gateway.Admin;
+using Gateway.Administration.Operations.History;
 using Gateway.Cli.Calls;
-using Gateway.Operations;
+using Gateway.Cluster.Reports;
 
 namespace Gateway.Cli.Files;
 

@@ -1,12 +1,12 @@
 using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Gateway.Api;
+using Gateway.Administration.Api;
+using Gateway.Administration.Operations.Grants;
+using Gateway.Administration.Operations.Sharing;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.FileSystem.Security;
-using Gateway.Operations;
-using Gateway.Operations.Sharing;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;

@@ -1,5 +1,5 @@
-using Gateway.Cluster;
-using Gateway.Operations.Sharing;
+using Gateway.Administration.Operations.Sharing;
+using Gateway.Cluster.Records;
 using Gateway.Replication.Control;
 using Gateway.Settings;
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
+using Gateway.Administration.Operations.History;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.FileSystem.History;
 using Gateway.Nfs.Exports;
-using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
-using Gateway.Api.Transport;
-using Gateway.Audit;
+using Gateway.Administration.Api.Transport;
 using Gateway.Cli.Calls;
 using Gateway.Settings;
+using Gateway.Telemetry.Audit;
 
 namespace Gateway.Cli.Monitoring;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Calls;
 
 namespace Gateway.Cli.Monitoring;

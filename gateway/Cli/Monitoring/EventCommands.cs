@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Gateway.Alerts;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Calls;
+using Gateway.Cluster.Alerts;
 
 namespace Gateway.Cli.Monitoring;
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Operations.Monitoring;
 using Gateway.Cli.Accounts;
 using Gateway.Cli.Calls;
-using Gateway.Cluster;
-using Gateway.Operations;
+using Gateway.Cluster.Records;
 
 namespace Gateway.Cli.Monitoring;
 

@@ -1,12 +1,11 @@
 using System.CommandLine;
-using Gateway.Alerts;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Operations.Sharing;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Files;
 using Gateway.Cli.Printing;
+using Gateway.Cluster.Alerts;
 using Gateway.Nfs.Exports;
-using Gateway.Operations;
-using Gateway.Operations.Sharing;
 
 namespace Gateway.Cli.Monitoring;
 

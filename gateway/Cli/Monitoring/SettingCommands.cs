@@ -1,9 +1,9 @@
 using System.CommandLine;
-using Gateway.Api;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Operations.Sharing;
 using Gateway.Cli.Calls;
-using Gateway.Operations.Sharing;
-using Gateway.Users;
+using Gateway.Identity.Users;
 
 namespace Gateway.Cli.Monitoring;
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
-using Gateway.Api.Resources;
-using Gateway.Audit;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Operations.Monitoring;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Deployment;
-using Gateway.Operations;
+using Gateway.Telemetry.Audit;
 
 namespace Gateway.Cli.Monitoring;
 

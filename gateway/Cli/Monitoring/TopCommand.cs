@@ -1,9 +1,9 @@
 using System.CommandLine;
-using Gateway.Api.Resources;
-using Gateway.Api.Transport;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Api.Transport;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 using Spectre.Console;
 
 namespace Gateway.Cli.Monitoring;

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Gateway.Api;
-using Gateway.Api.Resources;
+using Gateway.Administration.Api;
+using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Calls;
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Monitoring;

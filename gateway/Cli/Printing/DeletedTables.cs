@@ -1,4 +1,4 @@
-using Gateway.Admin;
+using Gateway.Cluster.Reports;
 using Gateway.Settings;
 using Spectre.Console;
 

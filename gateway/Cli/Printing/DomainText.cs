@@ -1,7 +1,7 @@
-using Gateway.Api;
+using Gateway.Administration.Api;
+using Gateway.Administration.Operations.Accounts;
+using Gateway.Cluster.Domain;
 using Gateway.FileSystem.Security;
-using Gateway.Operations;
-using Gateway.Realms;
 
 namespace Gateway.Cli.Printing;
 

@@ -1,4 +1,4 @@
-using Gateway.Extraction;
+using Gateway.Cluster.Extraction;
 using static System.FormattableString;
 
 namespace Gateway.Cli.Printing;

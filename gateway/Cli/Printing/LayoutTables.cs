@@ -1,5 +1,5 @@
 using System.Globalization;
-using Gateway.Admin;
+using Gateway.Cluster.Reports;
 using Gateway.Replication.Owner.Spreading;
 using Gateway.Settings;
 using Spectre.Console;

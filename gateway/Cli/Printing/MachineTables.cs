@@ -1,4 +1,4 @@
-using Gateway.Admin;
+using Gateway.Cluster.Reports;
 using Spectre.Console;
 
 namespace Gateway.Cli.Printing;

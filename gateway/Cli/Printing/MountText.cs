@@ -1,7 +1,7 @@
 using System.Globalization;
-using Gateway.Admin;
-using Gateway.Hosting;
-using Gateway.Sockets;
+using Gateway.Cluster.Reports;
+using Gateway.Hosting.Serving;
+using Gateway.Network.Sockets;
 
 namespace Gateway.Cli.Printing;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Gateway.Api;
+using Gateway.Administration.Api;
 
 namespace Gateway.Cli.Printing;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
+using Gateway.Administration.Operations.Grants;
 using Gateway.Cli.Calls;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.Security;
-using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Printing;

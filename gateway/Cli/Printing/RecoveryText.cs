@@ -1,5 +1,5 @@
 using System.Globalization;
-using Gateway.Recovery;
+using Gateway.Cluster.Recovery;
 
 namespace Gateway.Cli.Printing;
 

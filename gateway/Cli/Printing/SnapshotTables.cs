@@ -1,4 +1,4 @@
-using Gateway.Operations;
+using Gateway.Administration.Operations.History;
 using Spectre.Console;
 
 namespace Gateway.Cli.Printing;

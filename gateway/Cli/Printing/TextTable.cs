@@ -1,4 +1,4 @@
-using Gateway.Api;
+using Gateway.Administration.Api;
 using Gateway.Settings;
 using Spectre.Console;
 

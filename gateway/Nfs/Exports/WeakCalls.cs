@@ -1,7 +1,7 @@
+using Gateway.Identity.Users;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Wire;
-using Gateway.Telemetry;
-using Gateway.Users;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Nfs.Exports;
 

@@ -3,7 +3,7 @@ using Gateway.FileSystem.Locks;
 using Gateway.Protocol.Nlm4;
 using Gateway.Protocol.Portmap;
 using Gateway.Protocol.Wire;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.Locks;

@@ -2,7 +2,7 @@ using System.Net;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Locks;
 using Gateway.Protocol.Nlm4;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.Locks;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Portmap;
-using Gateway.Sockets;
 
 namespace Gateway.Nfs.Portmap;
 

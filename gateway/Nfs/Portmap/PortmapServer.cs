@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using Gateway.Network.Sockets;
 using Gateway.Nfs.Rpc;
-using Gateway.Sockets;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.Portmap;

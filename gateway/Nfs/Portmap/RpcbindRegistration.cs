@@ -7,7 +7,7 @@ using Gateway.Protocol.Nsm;
 using Gateway.Protocol.Portmap;
 using Gateway.Protocol.Rquota;
 using Gateway.Protocol.Wire;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.Portmap;

@@ -1,5 +1,5 @@
+using Gateway.Identity.Users;
 using Gateway.Protocol.Wire;
-using Gateway.Users;
 
 namespace Gateway.Nfs.Rpc;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
-using Gateway.Sockets;
+using Gateway.Network.Sockets;
 
 namespace Gateway.Nfs.Rpc;
 

@@ -1,6 +1,6 @@
 using System.Net;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Wire;
-using Gateway.Sockets;
 
 namespace Gateway.Nfs.Rpc;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
-using Gateway.Kerberos;
+using Gateway.Identity.Kerberos;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Wire;
-using Gateway.Sockets;
 
 namespace Gateway.Nfs.Rpc;
 

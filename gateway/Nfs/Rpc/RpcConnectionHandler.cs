@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Gateway.FileSystem.Trees;
-using Gateway.Sockets;
-using Gateway.Telemetry;
-using Gateway.Users;
+using Gateway.Identity.Users;
+using Gateway.Network.Sockets;
+using Gateway.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.Rpc;

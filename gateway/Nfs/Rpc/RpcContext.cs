@@ -1,10 +1,10 @@
 using System.Net;
 using System.Runtime.CompilerServices;
+using Gateway.Network.Sockets;
 using Gateway.Nfs.Rpc.Gss;
 using Gateway.Protocol.Wire;
 using Gateway.Replication;
-using Gateway.Sockets;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Nfs.Rpc;
 

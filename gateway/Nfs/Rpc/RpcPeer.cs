@@ -1,6 +1,6 @@
 using System.Net;
 using Gateway.FileSystem.Trees;
-using Gateway.Sockets;
+using Gateway.Network.Sockets;
 
 namespace Gateway.Nfs.Rpc;
 

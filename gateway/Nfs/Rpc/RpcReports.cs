@@ -1,9 +1,9 @@
 using System.Net;
-using Gateway.Audit;
 using Gateway.FileSystem;
-using Gateway.Telemetry;
-using Gateway.Users;
-using Gateway.Users.Domains;
+using Gateway.Identity.Users;
+using Gateway.Identity.Users.Domains;
+using Gateway.Telemetry.Audit;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Nfs.Rpc;
 

@@ -1,6 +1,6 @@
+using Gateway.Identity.Users;
 using Gateway.Nfs.Rpc.Gss;
-using Gateway.Telemetry;
-using Gateway.Users;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Nfs.Rpc;
 

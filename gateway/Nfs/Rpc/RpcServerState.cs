@@ -1,8 +1,8 @@
 using System.Net;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Wire;
 using Gateway.Replication.Rows;
-using Gateway.Sockets;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.Rpc;

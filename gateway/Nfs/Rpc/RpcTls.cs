@@ -1,9 +1,9 @@
 using System.Net;
+using Gateway.Identity.Users;
+using Gateway.Network.Sockets;
+using Gateway.Network.Sockets.Tls;
 using Gateway.Protocol.Wire;
-using Gateway.Sockets;
-using Gateway.Sockets.Tls;
-using Gateway.Telemetry;
-using Gateway.Users;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Nfs.Rpc;
 

@@ -1,11 +1,11 @@
 using System.Net;
-using Gateway.Audit;
 using Gateway.FileSystem;
+using Gateway.Identity.Users;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Spnego;
-using Gateway.Sockets;
-using Gateway.Telemetry;
-using Gateway.Users;
+using Gateway.Telemetry.Audit;
+using Gateway.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Smb.Authentication;

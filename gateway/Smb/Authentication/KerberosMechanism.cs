@@ -1,7 +1,7 @@
 using System.Net;
-using Gateway.Kerberos;
+using Gateway.Identity.Kerberos;
+using Gateway.Identity.Users;
 using Gateway.Protocol.Smb2;
-using Gateway.Users;
 
 namespace Gateway.Smb.Authentication;
 

@@ -1,5 +1,5 @@
+using Gateway.Identity.Users;
 using Gateway.Protocol.Ntlm;
-using Gateway.Users;
 
 namespace Gateway.Smb.Authentication;
 

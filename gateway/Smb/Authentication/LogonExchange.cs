@@ -1,9 +1,9 @@
 using System.Net;
+using Gateway.Identity.Users;
 using Gateway.Protocol.Kerberos;
 using Gateway.Protocol.Ntlm;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Spnego;
-using Gateway.Users;
 
 namespace Gateway.Smb.Authentication;
 

@@ -1,5 +1,5 @@
+using Gateway.Identity.Users;
 using Gateway.Protocol.Smb2;
-using Gateway.Users;
 
 namespace Gateway.Smb.Authentication;
 

@@ -1,10 +1,10 @@
 using System.Net;
+using Gateway.Identity.Users;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Ntlm;
 using Gateway.Protocol.Smb2;
 using Gateway.Replication.Control;
-using Gateway.Sockets;
-using Gateway.Telemetry;
-using Gateway.Users;
+using Gateway.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Smb.Authentication;

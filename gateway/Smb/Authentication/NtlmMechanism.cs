@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
+using Gateway.Identity.Users;
 using Gateway.Protocol.Ntlm;
-using Gateway.Users;
 
 namespace Gateway.Smb.Authentication;
 

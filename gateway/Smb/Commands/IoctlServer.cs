@@ -1,7 +1,7 @@
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.FileControl;
 using Gateway.Smb.Connections;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Smb.Commands;
 

@@ -1,9 +1,9 @@
 using System.Buffers;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.FileControl;
-using Gateway.Sockets;
 
 namespace Gateway.Smb.Commands;
 

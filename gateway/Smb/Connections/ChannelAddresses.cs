@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Smb2.FileControl;
-using Gateway.Sockets;
 
 namespace Gateway.Smb.Connections;
 

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Smb2;
-using Gateway.Sockets;
 
 namespace Gateway.Smb.Connections;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Sessions;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Smb.Connections;
 

@@ -1,6 +1,6 @@
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Sessions;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Smb.Connections;
 

@@ -1,5 +1,5 @@
 using Gateway.Protocol.Smb2;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Smb.Connections;
 

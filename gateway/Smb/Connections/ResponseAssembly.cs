@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.Cryptography;
 using Gateway.Smb.Sessions;
-using Gateway.Sockets;
 
 namespace Gateway.Smb.Connections;
 

@@ -1,4 +1,4 @@
-using Gateway.Sockets;
+using Gateway.Network.Sockets;
 
 namespace Gateway.Smb.Connections;
 

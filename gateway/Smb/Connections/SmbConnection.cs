@@ -1,8 +1,8 @@
 using System.Net;
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Sessions;
-using Gateway.Sockets;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Smb.Connections;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Gateway.Sockets;
-using Gateway.Telemetry;
+using Gateway.Network.Sockets;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Smb.Connections;
 

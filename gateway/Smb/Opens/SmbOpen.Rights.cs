@@ -1,8 +1,8 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Security;
+using Gateway.Identity.Users;
 using Gateway.Smb.Trees;
-using Gateway.Users;
 
 namespace Gateway.Smb.Opens;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Gateway.FileSystem.Security;
+using Gateway.Identity.Users;
 using Gateway.Protocol.Lsarpc;
-using Gateway.Users;
 
 namespace Gateway.Smb.Pipes;
 

@@ -1,7 +1,7 @@
 using Gateway.FileSystem.Security;
+using Gateway.Identity.Users;
+using Gateway.Identity.Users.Domains;
 using Gateway.Protocol.Lsarpc;
-using Gateway.Users;
-using Gateway.Users.Domains;
 
 namespace Gateway.Smb.Pipes;
 

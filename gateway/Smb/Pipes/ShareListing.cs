@@ -1,7 +1,7 @@
 using System.Buffers;
+using Gateway.Identity.Users.Domains;
 using Gateway.Protocol.Srvsvc;
 using Gateway.Smb.Trees;
-using Gateway.Users.Domains;
 
 namespace Gateway.Smb.Pipes;
 

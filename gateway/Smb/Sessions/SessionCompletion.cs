@@ -1,7 +1,7 @@
+using Gateway.Identity.Users;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.Cryptography;
 using Gateway.Smb.Authentication;
-using Gateway.Users;
 
 namespace Gateway.Smb.Sessions;
 

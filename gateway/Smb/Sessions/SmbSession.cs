@@ -1,10 +1,10 @@
 using System.Net;
 using Gateway.FileSystem.Security;
+using Gateway.Identity.Users;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.Cryptography;
 using Gateway.Smb.Connections;
 using Gateway.Smb.Trees;
-using Gateway.Users;
 
 namespace Gateway.Smb.Sessions;
 

@@ -1,9 +1,9 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Trees;
+using Gateway.Identity.Users;
 using Gateway.Smb.Names;
 using Gateway.Smb.Sessions;
-using Gateway.Users;
 
 namespace Gateway.Smb.Trees;
 

@@ -1,6 +1,6 @@
 using System.Text;
+using Gateway.Identity.Users;
 using Gateway.Protocol.Smb2;
-using Gateway.Users;
 
 namespace Gateway.Smb.Trees;
 

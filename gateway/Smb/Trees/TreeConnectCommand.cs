@@ -2,7 +2,7 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Sessions;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Smb.Trees;
 

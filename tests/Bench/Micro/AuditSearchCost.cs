@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Gateway.Audit;
-using Gateway.Tests.Api;
-using Gateway.Tests.Audit;
+using Gateway.Telemetry.Audit;
+using Gateway.Tests.Administration.Api;
+using Gateway.Tests.Telemetry.Audit;
 
 namespace Gateway.Bench.Micro;
 

@@ -1,12 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using Gateway.Processes;
+using Gateway.Cli.Processes;
 using Gateway.Protocol.Kerberos;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
-using Gateway.Tests.Api;
-using Gateway.Tests.Kerberos;
+using Gateway.Tests.Administration.Api;
+using Gateway.Tests.Identity.Kerberos;
 using Gateway.Tests.Nfs;
 using Gateway.Tests.Nfs.Rpc;
 using static Gateway.Tests.Nfs.NfsConnection;

@@ -1,4 +1,4 @@
-using Gateway.Csi.V1;
+using Gateway.Kubernetes.Csi.V1;
 using k8s.Models;
 using NUnit.Framework.Interfaces;
 

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Gateway.Csi.V1;
+using Gateway.Kubernetes.Csi.V1;
 using Grpc.Core;
 using Grpc.Net.Client;
 using k8s;

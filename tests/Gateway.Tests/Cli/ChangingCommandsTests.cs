@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
 using Gateway.EtcdServer;
 using Gateway.Replication.Control;
 

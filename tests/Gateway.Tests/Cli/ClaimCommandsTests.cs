@@ -1,4 +1,4 @@
-using Gateway.Csi;
+using Gateway.Kubernetes.Csi;
 
 namespace Gateway.Tests.Cli;
 

@@ -1,6 +1,6 @@
 using Gateway.Cli;
 using Gateway.Cli.Deployment;
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
 using Gateway.Replication.Control;
 using Gateway.Replication.Quorum;
 using Gateway.Tests.Hosting;

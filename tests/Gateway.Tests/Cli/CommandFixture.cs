@@ -1,5 +1,5 @@
 using Gateway.Cli;
-using Gateway.Tests.Api;
+using Gateway.Tests.Administration.Api;
 
 namespace Gateway.Tests.Cli;
 

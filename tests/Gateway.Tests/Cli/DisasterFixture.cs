@@ -1,12 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using Gateway.Admin;
 using Gateway.Cli;
 using Gateway.Cli.Calls;
+using Gateway.Cli.Processes;
+using Gateway.Cluster.Reports;
 using Gateway.EtcdServer;
 using Gateway.NfsClient;
-using Gateway.Processes;
 using Gateway.Protocol.Nfs3;
 using Gateway.Settings;
 using Gateway.Tests.Hosting;

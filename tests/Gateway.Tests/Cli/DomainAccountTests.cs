@@ -1,9 +1,9 @@
 using System.Text;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
-using Gateway.Tests.Api;
-using Gateway.Tests.Kerberos;
-using Gateway.Users.Domains;
+using Gateway.Identity.Users.Domains;
+using Gateway.Tests.Administration.Api;
+using Gateway.Tests.Identity.Kerberos;
 
 namespace Gateway.Tests.Cli;
 

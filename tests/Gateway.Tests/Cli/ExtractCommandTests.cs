@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Gateway.Cli;
 using Gateway.Released;
-using Gateway.Tests.Extraction;
+using Gateway.Tests.Cluster.Extraction;
 
 namespace Gateway.Tests.Cli;
 

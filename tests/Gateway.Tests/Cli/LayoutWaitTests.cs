@@ -1,5 +1,5 @@
-using Gateway.Admin;
 using Gateway.Cli.Deployment;
+using Gateway.Cluster.Reports;
 
 namespace Gateway.Tests.Cli;
 

@@ -1,4 +1,4 @@
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
 
 namespace Gateway.Tests.Cli;
 

@@ -1,10 +1,10 @@
 using System.Diagnostics;
-using Gateway.Admin;
-using Gateway.Audit;
 using Gateway.Cli;
 using Gateway.Cli.Printing;
-using Gateway.Hosting;
-using Gateway.Sockets;
+using Gateway.Cluster.Reports;
+using Gateway.Hosting.Serving;
+using Gateway.Network.Sockets;
+using Gateway.Telemetry.Audit;
 using Spectre.Console;
 
 namespace Gateway.Tests.Cli;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Gateway.Admin;
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
+using Gateway.Cluster.Reports;
 
 namespace Gateway.Tests.Cli;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using Gateway.Cluster;
+using Gateway.Cli.Processes;
+using Gateway.Cluster.Records;
 using Gateway.EtcdServer;
-using Gateway.Processes;
 using Gateway.Replication.Control.Etcd;
 using Gateway.Replication.Links.Tls;
 using Gateway.Settings;

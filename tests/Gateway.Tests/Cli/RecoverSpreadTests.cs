@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Gateway.Admin;
-using Gateway.Machines;
+using Gateway.Cluster.Machines;
+using Gateway.Cluster.Reports;
 using Gateway.Protocol.Nfs3;
 
 namespace Gateway.Tests.Cli;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Gateway.Cluster;
+using Gateway.Cli.Processes;
+using Gateway.Cluster.Records;
 using Gateway.Nfs.Exports;
-using Gateway.Processes;
 using Gateway.Protocol.Nfs3;
 using Gateway.Released;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Text.RegularExpressions;
 using Gateway.Cli;
 using Gateway.Settings;
-using Gateway.Tests.Api;
+using Gateway.Tests.Administration.Api;
 
 namespace Gateway.Tests.Cli;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Gateway.Cluster.Extraction;
 using Gateway.Released;
 using Gateway.Tests.Nfs.Rpc;
 
@@ -47,7 +48,7 @@ public sealed class RottenRowsTests : DisasterFixture
     public async Task Extract_uses_the_checkpoint_and_says_so()
     {
         var target = Path.Combine(Data, "out");
-        var report = await new Gateway.Extraction.Extractor(Path.Combine(Data, "node1"), target).RunAsync(default);
+        var report = await new Extractor(Path.Combine(Data, "node1"), target).RunAsync(default);
 
         Assert.That(report.Warnings, Has.One.Contains("only fault is its hash"));
         Assert.That(await File.ReadAllTextAsync(Path.Combine(target, "order")), Is.EqualTo("pay 9000\n"));

@@ -1,4 +1,4 @@
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
 using Gateway.Tests.Nfs.Rpc;
 
 namespace Gateway.Tests.Cli;

@@ -1,5 +1,5 @@
-using Gateway.Admin;
 using Gateway.Cli.Printing;
+using Gateway.Cluster.Reports;
 using Gateway.Replication.Links.Tls;
 
 namespace Gateway.Tests.Cli;

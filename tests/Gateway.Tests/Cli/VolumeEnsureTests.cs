@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json;
-using Gateway.Admin;
-using Gateway.Api;
-using Gateway.Api.Unversioned;
+using Gateway.Administration.Api;
+using Gateway.Administration.Api.Unversioned;
+using Gateway.Cluster.Reports;
 
 namespace Gateway.Tests.Cli;
 

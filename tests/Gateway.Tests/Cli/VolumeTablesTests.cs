@@ -1,6 +1,6 @@
-using Gateway.Admin;
 using Gateway.Cli.Deployment;
 using Gateway.Cli.Printing;
+using Gateway.Cluster.Reports;
 
 namespace Gateway.Tests.Cli;
 

@@ -1,12 +1,12 @@
 using System.Globalization;
 using Gateway.FileSystem;
+using Gateway.Network.Sockets;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Wire;
 using Gateway.Settings;
 using Gateway.Smb;
-using Gateway.Sockets;
 
 namespace Gateway.Tests.Hosting;
 

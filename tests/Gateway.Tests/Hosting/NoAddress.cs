@@ -1,4 +1,4 @@
-using Gateway.Addresses;
+using Gateway.Network.Addresses;
 
 namespace Gateway.Tests.Hosting;
 

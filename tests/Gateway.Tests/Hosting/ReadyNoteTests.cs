@@ -1,7 +1,7 @@
 using System.Net;
 using Gateway.FileSystem;
 using Gateway.Hosting;
-using Gateway.Sockets;
+using Gateway.Network.Sockets;
 
 namespace Gateway.Tests.Hosting;
 

@@ -1,7 +1,7 @@
-using Gateway.Cluster;
-using Gateway.Hosting;
+using Gateway.Cluster.Records;
+using Gateway.Hosting.Serving;
 using Gateway.Replication.Store;
-using Gateway.Tests.Users;
+using Gateway.Tests.Identity.Users;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Hosting;

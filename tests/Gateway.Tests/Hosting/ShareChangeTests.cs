@@ -1,14 +1,14 @@
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
 using Gateway.EtcdServer;
-using Gateway.Hosting;
+using Gateway.Hosting.Serving;
+using Gateway.Identity.Users;
 using Gateway.Protocol.Smb2;
 using Gateway.Replication.Store;
 using Gateway.Settings;
 using Gateway.SmbClient;
+using Gateway.Tests.Identity.Users;
 using Gateway.Tests.Nfs.Rpc;
 using Gateway.Tests.Smb;
-using Gateway.Tests.Users;
-using Gateway.Users;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Hosting;

@@ -2,9 +2,9 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
+using Gateway.Cli.Processes;
 using Gateway.EtcdServer;
 using Gateway.NfsClient;
-using Gateway.Processes;
 using Gateway.Protocol.Nfs3;
 
 namespace Gateway.Tests.Hosting;

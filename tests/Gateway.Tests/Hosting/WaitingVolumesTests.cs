@@ -1,12 +1,13 @@
-using Gateway.Cluster;
-using Gateway.Hosting;
+using Gateway.Cluster.Records;
+using Gateway.Hosting.Serving;
+using Gateway.Hosting.Volumes;
+using Gateway.Network.Sockets;
 using Gateway.Replication;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Replication.Quorum;
-using Gateway.Sockets;
+using Gateway.Tests.Identity.Users;
 using Gateway.Tests.Nfs.Rpc;
-using Gateway.Tests.Users;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Hosting;

@@ -1,14 +1,14 @@
 using System.Net.Sockets;
-using Gateway.Api.Access;
-using Gateway.Cluster;
+using Gateway.Administration.Api.Access;
+using Gateway.Cli.Processes;
+using Gateway.Cluster.Records;
 using Gateway.EtcdServer;
-using Gateway.Processes;
+using Gateway.Identity.Users;
 using Gateway.Replication.Links;
 using Gateway.Settings;
 using Gateway.Tests.Hosting;
 using Gateway.Tests.Model.Clients;
 using Gateway.Tests.Model.Rules;
-using Gateway.Users;
 
 namespace Gateway.Tests.Model;
 

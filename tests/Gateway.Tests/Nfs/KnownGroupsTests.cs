@@ -1,8 +1,8 @@
+using Gateway.Identity.Users;
 using Gateway.Nfs.Exports;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
-using Gateway.Tests.Users;
-using Gateway.Users;
+using Gateway.Tests.Identity.Users;
 
 namespace Gateway.Tests.Nfs;
 

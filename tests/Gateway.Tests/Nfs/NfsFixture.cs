@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Trees;
+using Gateway.Identity.Users;
 using Gateway.Nfs;
 using Gateway.Nfs.AccessLists;
 using Gateway.Nfs.Exports;
@@ -9,7 +10,6 @@ using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 using Gateway.Replication.Store;
 using Gateway.Tests.Nfs.Rpc;
-using Gateway.Users;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Nfs;

@@ -1,5 +1,5 @@
+using Gateway.Network.Sockets;
 using Gateway.Settings;
-using Gateway.Sockets;
 
 namespace Gateway.Tests.Settings;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Gateway.Cli;
 using Gateway.Cli.Deployment;
-using Gateway.Cluster;
+using Gateway.Cluster.Records;
 using Gateway.Replication.Control;
 using Gateway.Settings;
 

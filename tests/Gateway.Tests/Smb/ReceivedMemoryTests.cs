@@ -1,5 +1,5 @@
+using Gateway.Network.Sockets;
 using Gateway.Smb;
-using Gateway.Sockets;
 
 namespace Gateway.Tests.Smb;
 

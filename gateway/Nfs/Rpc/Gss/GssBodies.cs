@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Gateway.Kerberos;
+using Gateway.Identity.Kerberos;
 using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Rpc.Gss;

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using Gateway.Protocol.Wire;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 
 namespace Gateway.Nfs.Rpc.Gss;
 

@@ -1,6 +1,6 @@
+using Gateway.Identity.Users;
+using Gateway.Identity.Users.Domains;
 using Gateway.Protocol.Wire;
-using Gateway.Users;
-using Gateway.Users.Domains;
 
 namespace Gateway.Nfs.Rpc.Gss;
 

@@ -1,8 +1,8 @@
 using System.Net;
-using Gateway.Kerberos;
+using Gateway.Identity.Kerberos;
+using Gateway.Identity.Users;
+using Gateway.Identity.Users.Domains;
 using Gateway.Protocol.Wire;
-using Gateway.Users;
-using Gateway.Users.Domains;
 
 namespace Gateway.Nfs.Rpc.Gss;
 

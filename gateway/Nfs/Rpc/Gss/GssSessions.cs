@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using Gateway.Users;
+using Gateway.Identity.Users;
 
 namespace Gateway.Nfs.Rpc.Gss;
 

@@ -1,6 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
-using Gateway.Tests.Kerberos;
+using Gateway.Tests.Identity.Kerberos;
 
 namespace Gateway.Tests.FileSystem.Security;
 

@@ -2,8 +2,8 @@ using System.Security.Cryptography;
 using Gateway.Nfs.Rpc.Gss;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
-using Gateway.Telemetry;
-using Gateway.Tests.Kerberos;
+using Gateway.Telemetry.Metrics;
+using Gateway.Tests.Identity.Kerberos;
 using Gateway.Tests.Nfs.Rpc;
 
 namespace Gateway.Tests.Nfs.Protection;

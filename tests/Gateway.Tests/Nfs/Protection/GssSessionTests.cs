@@ -1,13 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
+using Gateway.Identity.Users;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Rquota;
 using Gateway.Protocol.Wire;
-using Gateway.Tests.Kerberos;
+using Gateway.Tests.Identity.Kerberos;
+using Gateway.Tests.Identity.Users.Domains;
 using Gateway.Tests.Nfs.Rpc;
-using Gateway.Tests.Users.Domains;
-using Gateway.Users;
 
 namespace Gateway.Tests.Nfs.Protection;
 

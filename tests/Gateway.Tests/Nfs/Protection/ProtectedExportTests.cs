@@ -6,8 +6,8 @@ using Gateway.Protocol.NfsAcl;
 using Gateway.Protocol.Nlm4;
 using Gateway.Protocol.Rquota;
 using Gateway.Protocol.Wire;
-using Gateway.Telemetry;
-using Gateway.Tests.Kerberos;
+using Gateway.Telemetry.Metrics;
+using Gateway.Tests.Identity.Kerberos;
 using Gateway.Tests.Nfs.Rpc;
 using static Gateway.Tests.Nfs.NfsConnection;
 

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
-using Gateway.Api.Transport;
+using Gateway.Administration.Api.Transport;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Trees;
+using Gateway.Identity.Users;
 using Gateway.Nfs;
 using Gateway.Nfs.AccessLists;
 using Gateway.Nfs.Exports;
@@ -12,11 +13,10 @@ using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 using Gateway.Replication.Store;
 using Gateway.Settings;
-using Gateway.Tests.Kerberos;
+using Gateway.Tests.Identity.Kerberos;
+using Gateway.Tests.Identity.Users;
 using Gateway.Tests.Model;
 using Gateway.Tests.Nfs.Rpc;
-using Gateway.Tests.Users;
-using Gateway.Users;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Nfs.Protection;

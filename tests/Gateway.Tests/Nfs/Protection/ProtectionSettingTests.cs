@@ -1,8 +1,8 @@
 using System.Text;
-using Gateway.Cluster;
-using Gateway.Importing;
+using Gateway.Administration.Importing;
+using Gateway.Administration.Operations.Sharing;
+using Gateway.Cluster.Records;
 using Gateway.Nfs.Exports;
-using Gateway.Operations.Sharing;
 using Gateway.Settings;
 using Gateway.Tests.Cli;
 using Microsoft.Extensions.Configuration;

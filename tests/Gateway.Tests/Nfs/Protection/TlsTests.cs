@@ -3,13 +3,13 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Gateway.Api.Transport;
+using Gateway.Administration.Api.Transport;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Wire;
 using Gateway.Settings;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
+using Gateway.Tests.Identity.Users;
 using Gateway.Tests.Nfs.Rpc;
-using Gateway.Tests.Users;
 
 namespace Gateway.Tests.Nfs.Protection;
 

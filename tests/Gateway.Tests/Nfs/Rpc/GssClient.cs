@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
-using Gateway.Kerberos;
+using Gateway.Identity.Kerberos;
 using Gateway.Nfs.Rpc.Gss;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
-using Gateway.Tests.Kerberos;
+using Gateway.Tests.Identity.Kerberos;
 
 namespace Gateway.Tests.Nfs.Rpc;
 

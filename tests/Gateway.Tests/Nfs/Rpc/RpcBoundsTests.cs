@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net.Sockets;
+using Gateway.Network.Sockets;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Wire;
-using Gateway.Sockets;
 
 namespace Gateway.Tests.Nfs.Rpc;
 

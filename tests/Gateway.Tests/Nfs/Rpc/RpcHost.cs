@@ -2,11 +2,11 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using Gateway.Identity.Users;
+using Gateway.Network.Sockets;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Wire;
-using Gateway.Sockets;
-using Gateway.Telemetry;
-using Gateway.Users;
+using Gateway.Telemetry.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 

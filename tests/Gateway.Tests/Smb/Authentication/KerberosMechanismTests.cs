@@ -1,8 +1,8 @@
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Spnego;
 using Gateway.Smb.Authentication;
-using Gateway.Tests.Kerberos;
-using static Gateway.Tests.Kerberos.TestTicket;
+using Gateway.Tests.Identity.Kerberos;
+using static Gateway.Tests.Identity.Kerberos.TestTicket;
 
 namespace Gateway.Tests.Smb.Authentication;
 

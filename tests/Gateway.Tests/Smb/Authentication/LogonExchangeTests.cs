@@ -1,11 +1,11 @@
 using System.Diagnostics.Metrics;
 using System.Net;
+using Gateway.Identity.Users;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Spnego;
 using Gateway.Smb.Authentication;
-using Gateway.Telemetry;
-using Gateway.Tests.Users;
-using Gateway.Users;
+using Gateway.Telemetry.Metrics;
+using Gateway.Tests.Identity.Users;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,7 +1,7 @@
+using Gateway.Network.Sockets;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.Cryptography;
 using Gateway.Smb;
-using Gateway.Sockets;
 using Gateway.Tests.Nfs.Rpc;
 using static Gateway.Tests.Smb.SmbTestClient;
 

@@ -1,7 +1,7 @@
+using Gateway.Identity.Users;
 using Gateway.Protocol.Smb2;
 using Gateway.SmbClient;
-using Gateway.Telemetry;
-using Gateway.Users;
+using Gateway.Telemetry.Metrics;
 using static Gateway.Tests.Smb.SmbTestClient;
 
 namespace Gateway.Tests.Smb.Connections;

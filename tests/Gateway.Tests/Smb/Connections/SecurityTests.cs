@@ -1,6 +1,6 @@
 using Gateway.Protocol.Smb2;
 using Gateway.Smb;
-using Gateway.Telemetry;
+using Gateway.Telemetry.Metrics;
 using static Gateway.Tests.Smb.SmbTestClient;
 
 namespace Gateway.Tests.Smb.Connections;

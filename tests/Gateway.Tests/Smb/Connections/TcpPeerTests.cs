@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Gateway.Sockets;
+using Gateway.Network.Sockets;
 
 namespace Gateway.Tests.Smb.Connections;
 

@@ -4,8 +4,8 @@ using Gateway.Protocol.DceRpc;
 using Gateway.Protocol.Lsarpc;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Pipes;
-using Gateway.Tests.Kerberos;
-using Gateway.Tests.Users.Domains;
+using Gateway.Tests.Identity.Kerberos;
+using Gateway.Tests.Identity.Users.Domains;
 
 namespace Gateway.Tests.Smb.Pipes;
 

@@ -1,9 +1,9 @@
 using Gateway.FileSystem;
+using Gateway.Identity.Users;
 using Gateway.Protocol.Smb2;
 using Gateway.SmbClient;
 using Gateway.Tests.Nfs.Rpc;
 using Gateway.Tests.Smb.Commands;
-using Gateway.Users;
 
 namespace Gateway.Tests.Smb.Sessions;
 

@@ -1,9 +1,9 @@
+using Gateway.Identity.Users;
+using Gateway.Identity.Users.Domains;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.Cryptography;
-using Gateway.Tests.Kerberos;
-using Gateway.Tests.Users.Domains;
-using Gateway.Users;
-using Gateway.Users.Domains;
+using Gateway.Tests.Identity.Kerberos;
+using Gateway.Tests.Identity.Users.Domains;
 
 namespace Gateway.Tests.Smb.Sessions;
 

@@ -1,5 +1,0 @@
-namespace Gateway.Admin;
-
-/// <summary>A file or directory that was deleted.</summary>
-/// <param name="At">When it was deleted. A restore at this time gives its last version.</param>
-internal sealed record DeletedReport(string Name, bool IsDirectory, long Size, DateTimeOffset At);

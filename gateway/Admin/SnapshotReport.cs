@@ -1,8 +1,0 @@
-namespace Gateway.Admin;
-
-/// <summary>A snapshot.</summary>
-/// <param name="Bytes">The space that deleting it frees, once the history no longer reaches back to it.</param>
-internal sealed record SnapshotReport(string Name, DateTimeOffset Made, long Bytes);
-
-/// <summary>How many automatic snapshots of each kind are kept.</summary>
-internal sealed record ScheduleReport(ushort Hourly, ushort Daily, ushort Weekly, ushort Monthly);

@@ -1,0 +1,74 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+
+namespace Gateway.Administration.Api.Client;
+
+/// <summary>Calls the API. An operation is written as <c>$"DELETE users/{name}"</c>, and the values in it are escaped.</summary>
+/// <param name="place">Where the gateway is, for messages.</param>
+/// <param name="distrust">Ends the message about a failed TLS handshake.</param>
+internal sealed class ApiClient(HttpClient http, string address, Func<string?> token, string place, string distrust) : IDisposable
+{
+    /// <summary>True if a call has failed because nothing listens there.</summary>
+    public static bool IsAbsence(StartException error) =>
+        error.InnerException is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
+
+    /// <inheritdoc cref="OpenAsync"/>
+    public async Task<T> AskAsync<T>(FormattableString operation, object? body, CancellationToken stop)
+    {
+        using var response = await OpenAsync(operation, body, stop);
+        return await ReadAsync<T>(response, stop);
+    }
+
+    /// <inheritdoc cref="OpenAsync"/>
+    public async Task SendAsync(FormattableString operation, object? body, CancellationToken stop) =>
+        (await OpenAsync(operation, body, stop)).Dispose();
+
+    /// <param name="body">A stream is sent as it is, and anything else as JSON.</param>
+    /// <exception cref="StartException">The gateway is unreachable.</exception>
+    /// <exception cref="OperationException">The gateway refused the call, or its key is not trusted.</exception>
+    public async Task<HttpResponseMessage> OpenAsync(FormattableString operation, object? body, CancellationToken stop)
+    {
+        using var request = ApiRequest.Create(address, token(), operation, body);
+        try
+        {
+            var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);
+            if (response.IsSuccessStatusCode) return response;
+
+            using (response)
+            {
+                var (detail, hint, name, needs) = await ReadAsync<Refusal>(response, stop);
+                var message = PlainText.Of(hint is null ? $"{detail}" : $"{detail}; {hint}");
+                throw needs == ApiJson.NameOf(LogonStep.Otp)
+                    ? new CodeNeededException(message)
+                    : new OperationException(CodeOf(name, response), message);
+            }
+        }
+        catch (HttpRequestException error)
+        {
+            throw error.HttpRequestError == HttpRequestError.SecureConnectionError
+                ? new OperationException(ErrorCode.Unauthenticated, $"the server {place} {distrust}")
+                : new StartException($"no gateway answers {place}", error);
+        }
+    }
+
+    public void Dispose() => http.Dispose();
+
+    // An older gateway sends no code, and a newer one may send a code that this version does not know.
+    private static ErrorCode CodeOf(string? name, HttpResponseMessage response) =>
+        Enum.TryParse<ErrorCode>(name, ignoreCase: true, out var code) ? code : new ApiException((int)response.StatusCode, "").Code;
+
+    private async Task<T> ReadAsync<T>(HttpResponseMessage response, CancellationToken stop)
+    {
+        try
+        {
+            return await response.Content.ReadFromJsonAsync<T>(ApiJson.Options, stop) ?? throw new JsonException();
+        }
+        catch (JsonException)
+        {
+            throw new OperationException(ErrorCode.Unavailable, $"the server {place} is not a gateway");
+        }
+    }
+
+    /// <summary>The fields of a <see cref="Problem"/> that commands use.</summary>
+    private sealed record Refusal(string? Detail, string? Hint, string? Code, string? Needs);
+}

@@ -1,0 +1,47 @@
+using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
+
+namespace Gateway.Administration.Api.Files;
+
+/// <summary>What a user needs to browse a volume. A mount shows the same.</summary>
+/// <param name="HistorySince">Null if history is off.</param>
+internal sealed record OwnFolders(
+    string Volume, IReadOnlyList<SharedFolder> Folders, DateTimeOffset? HistorySince, IReadOnlyList<NamedTime> Snapshots)
+{
+    /// <summary>Of the volumes that are served here, and in which the caller may list the directory of a share.</summary>
+    public static async Task<List<OwnFolders>> ListAsync(ApiCall call)
+    {
+        var all = new List<OwnFolders>();
+        foreach (var (volume, tree) in call.Gateway.Trees)
+        {
+            await FirstVisit.MakeFoldersAsync(call, volume, tree);
+            var shared = SharedFolders.Of(call, volume);
+            var folders = await KeepReadableAsync(new FileVisit(tree, FileVisit.CallerOf(call), call.Aborted) { Within = shared }, shared);
+            var since = call.Gateway.Volumes.Find(volume)?.Status.History?.Since;
+            if (folders.Count > 0) all.Add(new OwnFolders(volume, folders, since, SnapshotsOf(tree)));
+        }
+
+        return all;
+    }
+
+    private static List<NamedTime> SnapshotsOf(FileTree tree) =>
+        tree.History!.Snapshots.List().ConvertAll(one => new NamedTime(one.Name, DateTimeOffset.FromUnixTimeSeconds(one.Second)));
+
+    private static async Task<List<SharedFolder>> KeepReadableAsync(FileVisit visit, SharedFolders shared)
+    {
+        var readable = new List<SharedFolder>();
+        foreach (var folder in shared.All)
+        {
+            var found = await visit.WalkAsync(folder.Path);
+            if (found.Status == FileStatus.Unavailable) ApiException.Require(found.Status, "/");
+            if (found.Status != FileStatus.Ok) continue;
+
+            var access = await visit.Tree.Security.AccessAsync(found.Attributes.Inode, AccessRights.Read, visit.Caller, visit.Aborted);
+            if (access.Granted != AccessRights.None) readable.Add(folder);
+        }
+
+        return readable;
+    }
+}
+
+internal sealed record NamedTime(string Name, DateTimeOffset Made);

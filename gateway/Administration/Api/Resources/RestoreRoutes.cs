@@ -1,0 +1,95 @@
+using System.Text;
+using System.Text.Json.Serialization;
+using Gateway.Administration.Api.Files;
+using Gateway.FileSystem;
+using Gateway.FileSystem.Restores;
+using Gateway.Identity.Users;
+using Gateway.Settings;
+
+namespace Gateway.Administration.Api.Resources;
+
+/// <summary>Restores files.</summary>
+internal static class RestoreRoutes
+{
+    // The preview is a route of its own. A gateway of an earlier version would ignore an option, and restore.
+    public static IEnumerable<Route> All =>
+    [
+        new Route("POST volumes/{volume}/restore", Role.Operator, "restore", "Restore a path to a point in time, in place or as a copy")
+            .Unaudited().Answers<Restore, Restored>(RestoreAsync),
+        new Route("POST volumes/{volume}/restore/preview", Role.Operator, "restore", "Preview a restore without changing anything")
+            .Unaudited().Answers<Restore, RestoreDifference>(async (call, restore) => Describe(call, await RunAsync(call, restore, true))),
+    ];
+
+    private static async Task<Restored> RestoreAsync(ApiCall call, Restore restore)
+    {
+        var done = await RunAsync(call, restore, isDryRun: false);
+        var difference = Describe(call, done);
+        return new Restored(done.Changes.Files, difference.At, DateTimeOffset.FromUnixTimeSeconds(done.Undo), difference);
+    }
+
+    private static async Task<RestoreResult> RunAsync(ApiCall call, Restore restore, bool isDryRun)
+    {
+        if (restore.Path.Length == 0) throw ApiException.Invalid("the path is missing; the whole volume is /");
+
+        // A copy elsewhere would get around the permissions of the directories above it.
+        var isAdministrator = call.Identity.Role == Role.Administrator;
+        if (restore.To is not null && !isAdministrator) throw new ApiException(403, "only an administrator may restore to another path");
+        if (restore is { To: not null, KeepPermissions: true }) throw ApiException.Invalid("a copy has no present permissions to keep");
+
+        var order = new RestoreOrder(restore.Path, SecondOf(call, restore.At), restore.At, restore.To)
+        {
+            IsDryRun = isDryRun,
+            IsByRoot = isAdministrator,
+            KeepsPermissions = restore.KeepPermissions,
+        };
+        if (call.Identity.Role < Role.Operator) order = await OwnRestore.LimitAsync(call, order);
+        return await call.Operations.Restores.RunAsync(call.RequireServedVolume(), order, Audit, call.Aborted);
+
+        void Audit(RestoreResult done) => call.Gateway.Audit.Note(
+            call.Identity.Origin, "restore", done.Status == FileStatus.Ok ? "ok" : "incomplete", $"{restore.Path} at {restore.At}",
+            call["volume"], done.Path);
+    }
+
+    /// <summary>Null for the name of a snapshot, which may look like a time: <c>10m</c>, <c>today</c>.</summary>
+    public static long? SecondOf(ApiCall call, string at) =>
+        call.Tree.History!.Snapshots.Find(Encoding.UTF8.GetBytes(at)) is null
+        && PointInTimeText.TryParseUtc(at, call.Gateway.Time, out var second)
+            ? second
+            : null;
+
+    private static RestoreDifference Describe(ApiCall call, RestoreResult done)
+    {
+        var (changes, mask) = (done.Changes, new PathMask(call));
+        var paths = changes.Paths.Select(one => new RestoredPath(one.Kind, mask.Apply(call["volume"], one.Path))).Distinct();
+        return new RestoreDifference(
+            DateTimeOffset.FromUnixTimeSeconds(done.Second), done.Replaces, changes.CountOf(RestoreChange.Added),
+            changes.CountOf(RestoreChange.Changed), changes.CountOf(RestoreChange.Removed), changes.SplitFiles, [.. paths],
+            changes.CountOf(RestoreChange.Moved), changes.Permissions,
+            [.. changes.PermissionPaths.Select(path => mask.Apply(call["volume"], path)).Distinct()], changes.Skipped);
+    }
+}
+
+/// <param name="At">A time such as 2026-12-18T14:05:00Z, or the name of a snapshot.</param>
+/// <param name="KeepPermissions">Only an administrator's restore can do otherwise.</param>
+internal sealed record Restore(
+    string Path, string At, string? To = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool KeepPermissions = false);
+
+/// <param name="Files">All files and links that the path has now, changed or not.</param>
+/// <param name="Undo">A restore at this time undoes this one.</param>
+/// <param name="Difference">Gateways of earlier versions do not send it.</param>
+internal sealed record Restored(long Files, DateTimeOffset At, DateTimeOffset Undo, RestoreDifference? Difference = null);
+
+/// <summary>How many files and directories a restore adds, changes, removes and moves.</summary>
+/// <param name="Replaces">False if nothing has the path before the restore.</param>
+/// <param name="SplitFiles">Files that no longer share their content with a hard link outside the path.</param>
+/// <param name="Paths">The first hundred of each kind.</param>
+/// <param name="Moved">Directories that move back. What is in them does not count.</param>
+/// <param name="Permissions">Files and directories that get an earlier owner, group, mode or ACL.</param>
+/// <param name="PermissionPaths">The first hundred of those.</param>
+/// <param name="Skipped">Names that are left as they are, because of files without history.</param>
+internal sealed record RestoreDifference(
+    DateTimeOffset At, bool Replaces, long Added, long Changed, long Removed, long SplitFiles, IReadOnlyList<RestoredPath> Paths,
+    long Moved = 0, long Permissions = 0, IReadOnlyList<string>? PermissionPaths = null, long Skipped = 0);
+
+internal sealed record RestoredPath(RestoreChange Change, string Path);

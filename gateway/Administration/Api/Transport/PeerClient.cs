@@ -1,0 +1,57 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using Gateway.Cluster.Records;
+using Gateway.Hosting;
+
+namespace Gateway.Administration.Api.Transport;
+
+/// <summary>Sends a request to one other gateway. Any thread.</summary>
+internal sealed class PeerClient(GatewayParts gateway) : IDisposable
+{
+    private readonly Lazy<HttpClient> _client = new(() => ClusterKey.Connect(gateway.Secret));
+
+    /// <summary>Null if the gateway does not answer in time, or refuses.</summary>
+    public Task<T?> TryAskAsync<T>(ApiCall call, KnownGateway other, string target, TimeSpan patience)
+        where T : class =>
+        TrySendAsync(call, other, HttpMethod.Get, target, patience, content => content.ReadFromJsonAsync<T>(ApiJson.Options, call.Aborted));
+
+    /// <summary>False if the gateway does not answer in time, or refuses.</summary>
+    public Task<bool> TryDeleteAsync(ApiCall call, KnownGateway other, string target, TimeSpan patience) =>
+        TrySendAsync(call, other, HttpMethod.Delete, target, patience, _ => Task.FromResult(true));
+
+    public async Task ForwardAsync(ApiCall call, KnownGateway other, CancellationToken cancellation)
+    {
+        using var request = RequestOf(call, other, HttpMethod.Parse(call.Http.Request.Method), call.Target);
+        await Forwarding.RunAsync(_client.Value, request, call.Http, cancellation);
+    }
+
+    public void Dispose()
+    {
+        if (_client.IsValueCreated) _client.Value.Dispose();
+    }
+
+    private async Task<T?> TrySendAsync<T>(
+        ApiCall call, KnownGateway other, HttpMethod method, string target, TimeSpan patience, Func<HttpContent, Task<T?>> read)
+    {
+        if (other is not { GoneSince: null, Record.Console: not null }) return default;
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Aborted);
+        limit.CancelAfter(patience);
+        try
+        {
+            using var request = RequestOf(call, other, method, target);
+            using var response = await _client.Value.SendAsync(request, limit.Token);
+            return await read(response.EnsureSuccessStatusCode().Content);
+        }
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException or JsonException)
+        {
+            return default;
+        }
+    }
+
+    private static HttpRequestMessage RequestOf(ApiCall call, KnownGateway other, HttpMethod method, string target) =>
+        new(method, $"https://{new Uri(other.Record.Console!).Authority}{Route.Prefix}{target}")
+        {
+            Headers = { Authorization = new("Bearer", call.Api.Logons.Tokens.SealBriefly(call.Identity with { IsForwarded = true })) },
+        };
+}

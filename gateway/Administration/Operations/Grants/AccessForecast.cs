@@ -1,0 +1,66 @@
+using Gateway.FileSystem;
+using Gateway.FileSystem.Grants;
+using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
+using Gateway.FileSystem.Trees;
+
+namespace Gateway.Administration.Operations.Grants;
+
+/// <summary>Works out the <see cref="AccessPreview"/> of a job. For one request.</summary>
+/// <param name="users">All that have an account here.</param>
+internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees trustees, IReadOnlyList<Caller> users)
+{
+    /// <param name="goesOn">False ends the search for own lists.</param>
+    public AccessPreview Run(Func<bool> goesOn, CancellationToken cancellation)
+    {
+        var surveyed = tree.Grants.Survey(job, users);
+        if (new PermissionRun(tree, surveyed).Preview() is not var (before, after)) return new AccessPreview();
+
+        var liftsLimit = before.Limit != ShareLimit.None && after.Limit == ShareLimit.None;
+        var preview = new AccessPreview
+        {
+            Shifts = [.. ListShifts(before.ToList(tree.Sids), after.ToList(tree.Sids))],
+            Warnings = [.. ListIneffective(), .. liftsLimit ? [$"what is in {job.Path} can then give more than its list"] : (string[])[]],
+        };
+        if (!job.Replaces || !job.IsRecursive) return preview;
+
+        var own = new PermissionSurvey(tree, surveyed, goesOn, cancellation).FindOwnLists();
+        return preview with { OwnLists = [.. own.First.Select(one => one.Path)], OwnListCount = own.Count, IsComplete = own.IsComplete };
+    }
+
+    private IEnumerable<AccessShift> ListShifts(GrantList before, GrantList after)
+    {
+        var known = users.DistinctBy(user => user.Uid).ToDictionary(user => user.Uid);
+        foreach (var trustee in before.Entries.Concat(after.Entries).Select(entry => entry.Trustee).Distinct())
+        {
+            var (from, to) = (LevelOf(before), LevelOf(after));
+            var isNamed = job.Grants.Any(grant =>
+                grant.Trustee == trustee && (to < from || grant.Level is not null || job.Source is not null));
+            if (from != to) yield return new AccessShift(trustees.NameOf(trustee), from, to, isNamed);
+
+            AccessLevel LevelOf(GrantList list) => trustee.Kind == TrusteeKind.User && known.TryGetValue(trustee.Id, out var user)
+                ? list.LevelOf(user)
+                : Grant.LevelOf(list.Find(trustee) ?? list.Find(Trustee.Everyone) ?? 0);
+        }
+    }
+
+    // The list of a share would keep from them what they are given here.
+    private IEnumerable<string> ListIneffective()
+    {
+        if (job.Limit != ShareLimit.None || tree.Security.FindLimit(job.Top) is not { } limit || limit == job.Top.Number
+            || tree.Security.Find(limit) is not { Limit: ShareLimit.ByList } top)
+        {
+            yield break;
+        }
+
+        var list = top.ToList(tree.Sids);
+        foreach (var (trustee, level) in job.Grants.Where(grant => grant.Trustee.Kind != TrusteeKind.Everyone))
+        {
+            var meant = users.Where(user => trustee.Kind == TrusteeKind.User ? user.Uid == trustee.Id : user.IsMember(trustee.Id));
+            if (!meant.Any(user => list.LevelOf(user) < level)) continue;
+
+            var who = (trustee.Kind == TrusteeKind.User ? "" : "members of ") + trustees.NameOf(trustee);
+            yield return $"the list of {tree.Paths.TextOf(limit)} gives {who} less, and nobody gets more below it";
+        }
+    }
+}

@@ -1,0 +1,33 @@
+using Gateway.FileSystem.Security;
+
+namespace Gateway.Administration.Operations.Grants;
+
+/// <summary>The effects that a change of a list would have.</summary>
+internal sealed record AccessPreview
+{
+    /// <summary>Who would get more or less on the file or directory itself.</summary>
+    public IReadOnlyList<AccessShift> Shifts { get; init; } = [];
+
+    /// <summary>The first files and directories below it that would lose their own list.</summary>
+    public IReadOnlyList<string> OwnLists { get; init; } = [];
+
+    public long OwnListCount { get; init; }
+
+    /// <summary>False if the search took too long, so there may be more own lists.</summary>
+    public bool IsComplete { get; init; } = true;
+
+    /// <summary>The shares of this directory, whose list would be replaced.</summary>
+    public IReadOnlyList<string> Shares { get; init; } = [];
+
+    /// <summary>The restrictions of a share that would be removed.</summary>
+    public IReadOnlyList<string> Removed { get; init; } = [];
+
+    /// <summary>Reasons why it may not work as intended.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The change does more than the request names. Interactive clients ask for confirmation.</summary>
+    public bool NeedsConsent => OwnListCount > 0 || !IsComplete || Shares.Count > 0 || Shifts.Any(shift => !shift.IsNamed);
+}
+
+/// <param name="IsNamed">The change names this user or group.</param>
+internal sealed record AccessShift(string Name, AccessLevel From, AccessLevel To, bool IsNamed);

@@ -1,0 +1,69 @@
+using System.Text.Json.Serialization;
+using Gateway.FileSystem.Security;
+
+namespace Gateway.Administration.Operations.Grants;
+
+/// <summary>Changes the entries that it names, by the names of <see cref="Trustees"/>.</summary>
+internal sealed record PermissionChange
+{
+    /// <summary>Well below what an ACL holds, because each file of a tree gets them all.</summary>
+    private const int NamesMax = 256;
+
+    public IReadOnlyList<string> Write { get; init; } = [];
+
+    public IReadOnlyList<string> Read { get; init; } = [];
+
+    /// <summary>Users who may do nothing, whatever their groups may.</summary>
+    public IReadOnlyList<string> Deny { get; init; } = [];
+
+    public IReadOnlyList<string> Remove { get; init; } = [];
+
+    public string? Owner { get; init; }
+
+    /// <summary>Removes all entries that are not named, and with <see cref="Recursive"/> the own lists below.</summary>
+    public bool Replace { get; init; }
+
+    /// <summary>It follows its parent again, and so does what follows it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Inherit { get; init; }
+
+    public bool Recursive { get; init; }
+
+    /// <summary>Confirms a recursive change in a volume without history.</summary>
+    public bool WithoutUndo { get; init; }
+
+    public IEnumerable<string?> ListNames() => [.. Write.Concat(Read).Concat(Deny).Concat(Remove).Take(NamesMax), Owner];
+
+    /// <summary>For the audit trail.</summary>
+    public string Describe()
+    {
+        (string Name, IReadOnlyList<string> Names)[] parts =
+            [("write", Write), ("read", Read), ("deny", Deny), ("remove", Remove), ("owner", Owner is null ? [] : [Owner])];
+        var named = parts.Where(part => part.Names.Count > 0).Select(part => $"{part.Name} {string.Join(',', part.Names.Take(NamesMax))}");
+        (string Name, bool IsSet)[] switches = [("inherit", Inherit), ("replace", Replace), ("recursive", Recursive)];
+        return string.Join("; ", named.Concat(switches.Where(one => one.IsSet).Select(one => one.Name)));
+    }
+
+    /// <exception cref="OperationException">A name is unknown, or has two different rights.</exception>
+    public List<Grant> ToGrants(Trustees trustees)
+    {
+        if (Write.Count + Read.Count + Deny.Count + Remove.Count > NamesMax) throw OperationException.LimitExceeded(NamesMax, "names");
+
+        List<Grant> grants = [.. Of(Write, AccessLevel.Write).Union(Of(Read, AccessLevel.Read)).Union(Of(Deny, AccessLevel.None))];
+        grants.AddRange(Of(Remove, null).Distinct());
+        if (grants.GroupBy(grant => grant.Trustee).FirstOrDefault(same => same.Count() > 1) is { } twice)
+            throw OperationException.Invalid($"{trustees.NameOf(twice.Key)} is named twice, with different rights");
+        if (grants.Exists(grant => grant is { Level: AccessLevel.None, Trustee.Kind: not TrusteeKind.User }))
+            throw new OperationException(ErrorCode.Invalid, "only users can be denied", "remove the entry of a group, or of everyone");
+
+        // The owning group follows the entry for everyone, so its own entry must come after that.
+        return [.. grants.OrderByDescending(grant => grant.Trustee.Kind)];
+
+        IEnumerable<Grant> Of(IReadOnlyList<string> names, AccessLevel? level) => names.Select(name => new Grant(
+            string.IsNullOrEmpty(name) ? throw OperationException.Invalid("a name is empty") : trustees.Find(name), level));
+    }
+}
+
+/// <param name="At">A time, or the name of a snapshot.</param>
+/// <param name="Only">Restores just the entries of these; null for everything, also owners.</param>
+internal sealed record PermissionRestore(string At, bool Recursive = false, IReadOnlyList<string>? Only = null);

@@ -1,0 +1,42 @@
+using Gateway.FileSystem;
+using Gateway.FileSystem.Grants;
+
+namespace Gateway.Administration.Operations.Grants;
+
+/// <summary>How far a change of permissions has come.</summary>
+/// <param name="Total">0 until the tree is counted.</param>
+/// <param name="Undo">Restoring the permissions of this time undoes it. Null without history.</param>
+/// <param name="UndoOnly">Those whose entries the undo restores; null for everything.</param>
+/// <param name="Problem">Why it has failed, or waits.</param>
+internal sealed record PermissionJobReport(
+    long Id, string Path, bool Recursive, PermissionJobState State, long Done, long Total, long Changed, long Kept,
+    IReadOnlyList<KeptPath> KeptPaths, DateTimeOffset? Undo, IReadOnlyList<string>? UndoOnly, string? Problem)
+{
+    public static PermissionJobReport Of(PermissionProgress progress, Trustees trustees)
+    {
+        var job = progress.Job;
+        var (state, problem) = progress.Outcome switch
+        {
+            null => (PermissionJobState.Running, null),
+            FileStatus.Ok => (PermissionJobState.Done, null),
+            FileStatus.Unavailable when job.IsRecursive => (PermissionJobState.Running, "the volume is unavailable"),
+            FileStatus.NoEntry => (PermissionJobState.Failed, $"{job.Path} did not exist at that time, or the history no longer has it"),
+            var status => (PermissionJobState.Failed, FileErrors.Of(status.Value, job.Path).Message),
+        };
+        return new PermissionJobReport(
+            job.Id, job.Path, job.IsRecursive, state, progress.Done, progress.Total, progress.Changed, progress.Kept, progress.KeptPaths,
+            job.Undo == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(job.Undo),
+            job is { Replaces: false, Owner: null, Grants.Count: > 0 } ? [.. job.Grants.Select(one => trustees.NameOf(one.Trustee))] : null,
+            problem);
+    }
+}
+
+internal enum PermissionJobState
+{
+    Running,
+    Done,
+    Failed,
+}
+
+/// <param name="Items">Newest first.</param>
+internal sealed record PermissionJobList(IReadOnlyList<PermissionJobReport> Items);

@@ -1,0 +1,132 @@
+using Gateway.Cluster.Machines;
+using Gateway.Cluster.Machines.Disks;
+using Gateway.Hosting;
+using Gateway.Replication.Owner.Spreading;
+
+namespace Gateway.Administration.Operations.Machines;
+
+/// <summary>Lists, adds and removes the disks of this machine.</summary>
+internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
+{
+    private readonly SemaphoreSlim _changing = new(1);
+
+    private string Data => gateway.Options.Process.DataDirectory;
+
+    private IMachineDisks Disks => gateway.Disks ?? throw OperationException.Conflict(
+        "this gateway has no nodes of its own", "start nasgate node on the disk, and add it with nasgate node add --for space");
+
+    /// <summary>Empty if the gateway has no nodes of its own.</summary>
+    public async Task<DiskList> ListAsync(CancellationToken cancellation)
+    {
+        if (gateway.Disks is not { } own) return new DiskList([]);
+
+        await gateway.DiskWatch.CheckAsync(cancellation);
+        return new([.. own.Nodes.GroupBy(node => node.Disk).Select(disk => Describe([.. disk]))]);
+    }
+
+    /// <summary>The spread volumes take the disk: those of this gateway at once, and the others within seconds.</summary>
+    /// <returns>The new disk alone; nothing after a dry run.</returns>
+    public async Task<DiskList> AddAsync(NewDisk disk, CancellationToken cancellation)
+    {
+        await _changing.WaitAsync(cancellation);
+        try
+        {
+            var node = new DiskChoice(Data).Choose(disk.Path, Disks.Nodes);
+            if (disk.DryRun) return new DiskList([]);
+
+            node = await StartAsync(node, cancellation);
+            await JoinAsync(node.Name, cancellation);
+            return new DiskList([Describe([node])]);
+        }
+        finally
+        {
+            _changing.Release();
+        }
+    }
+
+    public async Task RemoveAsync(string name, CancellationToken cancellation)
+    {
+        await _changing.WaitAsync(cancellation);
+        try
+        {
+            var node = Disks.Nodes.FirstOrDefault(own => own.Name == name && own.Disk is not null)
+                ?? throw OperationException.NotFound("added disk", name);
+            if ((await VolumeNodes.ListAsync(gateway.Control, cancellation)).FirstOrDefault(use => use.Node == name).Volume is { } volume)
+                throw OperationException.Conflict($"volume {volume} uses {name}", "remove the node from the volume first");
+
+            await Disks.RemoveAsync(node, cancellation);
+
+            // The watch closes its file, so that the disk can be unmounted.
+            await gateway.DiskWatch.CheckAsync(cancellation);
+        }
+        catch (Exception error) when (error is StartException or IOException or UnauthorizedAccessException)
+        {
+            throw OperationException.Conflict(error.Message);
+        }
+        finally
+        {
+            _changing.Release();
+        }
+    }
+
+    public void Dispose() => _changing.Dispose();
+
+    private async Task<MachineNode> StartAsync(MachineNode node, CancellationToken cancellation)
+    {
+        var links = new DiskLinks(Data);
+        var isNew = !links.IsTaken(node);
+        try
+        {
+            links.Create(node);
+            return await Disks.AddAsync(node, cancellation);
+        }
+        catch (Exception error) when (error is StartException or IOException or UnauthorizedAccessException)
+        {
+            if (isNew) links.Delete(node);
+            throw OperationException.Conflict(error.Message);
+        }
+    }
+
+    private async Task JoinAsync(string node, CancellationToken cancellation)
+    {
+        foreach (var (volume, lifecycle) in gateway.Volumes.Lifecycles)
+        {
+            if (lifecycle.Owned is not { Record.Layout: { } layout } owned) continue;
+
+            // The machine is known by its other nodes: the new one may not be in the view yet.
+            var location = gateway.Machines.View.LocationOf(Disks.Nodes[0].Name, layout)
+                ?? Disks.Nodes.Select(own => layout.Find(own.Name)?.Location).FirstOrDefault(known => known is not null);
+            var request = new LayoutRequest { Joins = [new JoiningNode(node)], Locate = _ => location };
+            if (await owned.ChangeLayoutAsync(request, cancellation) is { } refusal)
+                throw OperationException.Conflict($"the disk was added as {node}, but volume {volume} does not use it: {refusal.Message}");
+        }
+    }
+
+    private DiskReport Describe(IReadOnlyList<MachineNode> nodes)
+    {
+        var isAdded = nodes[0].Disk is not null;
+        var fault = gateway.DiskWatch.Failed.FirstOrDefault(disk => disk.IsAdded ? disk.Path == nodes[0].Disk : !isAdded);
+        var space = fault?.State == FailedDisk.Hanging ? null : DiskChoice.Inspect(isAdded ? DiskLinks.TargetOf(nodes[0]) : Data)?.Space;
+        return new DiskReport(
+            nodes[0].Disk ?? Data, isAdded, StateOf(nodes, fault, space is not null), [.. nodes.Select(node => node.Name)],
+            Disks.PortOf(nodes[0]), space?.TotalBytes, space?.AvailableBytes, fault?.Cause);
+    }
+
+    private string StateOf(IReadOnlyList<MachineNode> nodes, FailedDisk? fault, bool isThere) =>
+        fault?.State is FailedDisk.Hanging or FailedDisk.Failed ? "failed" : !isThere ? "missing" : nodes.Any(HasFailed) ? "failed" : "up";
+
+    // A node of this process refuses links only if it cannot use its disk. A new link is down too, but has no problem.
+    private bool HasFailed(MachineNode node) => gateway.Volumes.Statuses.SelectMany(volume => volume.Nodes)
+        .Any(known => known.Node == node.Name && known is { State: "failed" } or { State: "down", Problem.Length: > 0 });
+}
+
+internal sealed record NewDisk(string Path, bool DryRun = false);
+
+internal sealed record DiskList(IReadOnlyList<DiskReport> Items);
+
+/// <param name="IsAdded">False for the data directory.</param>
+/// <param name="State">"up", "missing" or "failed".</param>
+/// <param name="TotalBytes">Null if the disk is missing, or does not answer.</param>
+/// <param name="Problem">See <see cref="FailedDisk.Cause"/>.</param>
+internal sealed record DiskReport(
+    string Path, bool IsAdded, string State, IReadOnlyList<string> Nodes, int? Port, long? TotalBytes, long? FreeBytes, string? Problem);

@@ -1,0 +1,79 @@
+using Gateway.Cluster.Reports;
+using Gateway.FileSystem.Data;
+using Gateway.FileSystem.Trees;
+using Gateway.Hosting.Serving;
+using Gateway.Hosting.Volumes;
+using Gateway.Replication.Owner;
+using Gateway.Replication.Owner.Replicas;
+using Gateway.Replication.Slices;
+
+namespace Gateway.Administration.Operations.Volumes;
+
+/// <summary>Reports the owed slices of nodes by file, and copies them at once if asked to.</summary>
+internal sealed class HealOperations(GatewayVolumes volumes, FileServer server)
+{
+    /// <param name="path">A file or directory; null for all volumes that this gateway owns.</param>
+    /// <param name="now">First copies the owed slices at full speed, until no more can be copied.</param>
+    /// <param name="cancellation">Cancelled when the caller disconnects. The remaining slices are copied at the usual rate.</param>
+    /// <returns>Null if the path does not exist.</returns>
+    /// <exception cref="OperationException">Another gateway owns the volume.</exception>
+    public async Task<HealReport?> RunAsync(string? path, bool now, CancellationToken cancellation)
+    {
+        if (path is null)
+        {
+            var reports = new List<HealReport>();
+            foreach (var (name, lifecycle) in volumes.Lifecycles)
+            {
+                if (lifecycle.Owned is { } each && server.Find(name) is { } tree)
+                    reports.Add(await RunAsync(name, each, tree, [], null, now, cancellation));
+            }
+
+            return reports.Count > 0 ? HealReport.Sum(reports) : throw OtherOwner.Of(volumes.Statuses);
+        }
+
+        if (await OwnedPath.FindAsync(volumes, server, path, cancellation) is not var (volume, owned, files, names, collected)) return null;
+
+        var only = collected.Slices.Select(slice => slice.Id).ToHashSet();
+        return await RunAsync(volume, owned, files, names, only, now, cancellation);
+    }
+
+    /// <exception cref="OperationException">Another gateway owns the volume.</exception>
+    public Task<HealReport> RunForVolumeAsync(string volume, bool now, CancellationToken cancellation) =>
+        volumes.Find(volume)?.Owned is { } owned && server.Find(volume) is { } tree
+            ? RunAsync(volume, owned, tree, [], null, now, cancellation)
+            : throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);
+
+    private static async Task<HealReport> RunAsync(
+        string volume, OwnedVolume owned, FileTree tree, IReadOnlyList<byte[]> names, HashSet<SliceId>? only, bool now,
+        CancellationToken cancellation)
+    {
+        if (now) await owned.HealAsync(only, cancellation);
+
+        var owed = owned.Owed.Where(copy => only is null || only.Contains(copy.Slice.Id)).ToList();
+        var nodes = owned.Status.Nodes.ToDictionary(node => node.Node, node => node.State);
+        var bySlice = owed.ToLookup(copy => copy.Slice.Id);
+        var files = owed.Count == 0
+            ? []
+            : tree.Slices.FindFiles(names, owed.Select(copy => copy.Slice.Id).ToHashSet(), HealReport.FilesMax, cancellation);
+        return new HealReport
+        {
+            OwedSlices = owed.Count,
+            OwedBytes = owed.Sum(copy => (long)copy.Slice.Length),
+            Nodes =
+            [
+                .. owed.GroupBy(copy => copy.Node).OrderBy(copies => copies.Key, StringComparer.Ordinal).Select(copies => new OwingReport(
+                    volume, copies.Key, nodes.GetValueOrDefault(copies.Key, "down"), copies.Count(),
+                    copies.Sum(copy => (long)copy.Slice.Length))),
+            ],
+            Files = [.. files.Select(file => ToReport(volume, file, bySlice))],
+        };
+    }
+
+    private static OwedFileReport ToReport(string volume, FoundFile file, ILookup<SliceId, OwedCopy> owed)
+    {
+        var copies = file.Slices.SelectMany(slice => owed[slice.Id]).ToList();
+        return new OwedFileReport(
+            $"/{volume}{file.Path}", copies.Sum(copy => (long)copy.Slice.Length),
+            [.. copies.Select(copy => copy.Node).Distinct().Order(StringComparer.Ordinal)]);
+    }
+}

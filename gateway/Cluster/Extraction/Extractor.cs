@@ -1,0 +1,74 @@
+using Gateway.Replication;
+using Gateway.Replication.Disks;
+using Gateway.Replication.Offline;
+using Gateway.Replication.Rows;
+
+namespace Gateway.Cluster.Extraction;
+
+/// <summary>Copies the files of a volume from the directory of one stopped node to a local directory.</summary>
+/// <param name="volume">See <see cref="VolumeChoice"/>.</param>
+/// <param name="path">The file or directory of the volume to copy; null for all.</param>
+internal sealed class Extractor(string nodeDirectory, string targetDirectory, string? volume = null, string? path = null)
+{
+    private readonly string _node = Path.TrimEndingDirectorySeparator(Path.GetFullPath(nodeDirectory));
+    private readonly string _target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(targetDirectory));
+
+    /// <summary>The directories of further stopped nodes, for the content that the first one lacks.</summary>
+    public IReadOnlyList<string> Others { get; init; } = [];
+
+    /// <summary>Blocks its thread until all is copied.</summary>
+    public async Task<ExtractReport> RunAsync(CancellationToken stop)
+    {
+        var nodes = new Dictionary<string, OfflineNode>();
+        try
+        {
+            foreach (var directory in Others.Select(Path.GetFullPath).Select(Path.TrimEndingDirectorySeparator).Prepend(_node).Distinct())
+                nodes[directory] = Open(directory);
+            return await RunAsync(nodes, stop);
+        }
+        finally
+        {
+            foreach (var node in nodes.Values) node.Dispose();
+        }
+    }
+
+    private static OfflineNode Open(string directory) => Directory.Exists(directory)
+        ? OfflineNode.TryOpen(directory)
+            ?? throw new OperationException(ErrorCode.Conflict, $"{directory} is in use by a running node: stop it first")
+        : throw new OperationException(ErrorCode.NotFound, $"{directory} does not exist, or is not a directory that this user can reach");
+
+    private async Task<ExtractReport> RunAsync(Dictionary<string, OfflineNode> nodes, CancellationToken stop)
+    {
+        var directory = VolumeChoice.Find(_node, nodes[_node].Copies, volume);
+        var others = nodes.Where(node => node.Key != _node)
+            .Select(node => VolumeChoice.Find(node.Key, node.Value.Copies, Path.GetFileName(directory))).ToList();
+        TargetDirectory.Check(_target, nodes.SelectMany(node => node.Value.Copies.Prepend(node.Key)));
+        using var source = new OfflineCopy(directory, stop);
+        foreach (var other in others) source.AddSlicesOf(other, stop);
+        try
+        {
+            var report = await new VolumeExtraction(source, directory, _target, path).RunAsync(stop);
+
+            // The scratch directory is gone by now, as this may take long and cannot be interrupted.
+            using var target = LocalFiles.OpenDirectory(_target);
+            LocalFiles.Flush(target);
+            return report;
+        }
+        catch (Exception error)
+            when (error is DiskException { Fault: DiskFault.Full } || (error is IOException io && LocalFiles.IsFull(io)))
+        {
+            throw new OperationException(
+                ErrorCode.NoSpace,
+                $"no space left for {_target}, which has only some of the files: extract to a larger disk, or in parts with --path");
+        }
+        catch (LmdbException error)
+        {
+            throw new IOException($"cannot keep scratch data in {_target}: {error.Message}", error);
+        }
+        catch (Exception error) when (error is InvalidDataException or InvariantException)
+        {
+            throw new OperationException(
+                ErrorCode.DataLoss, $"{directory} is inconsistent, or was written by a newer version: {error.Message}");
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using Gateway.Cluster.Records;
+using Gateway.Identity.Users;
+using Gateway.Nfs.Exports;
+using Gateway.Replication.Control;
+using Gateway.Settings;
+
+namespace Gateway.Cluster.Recovery;
+
+/// <summary>
+/// The values that keep clients out of recovered volumes. Their rules are lost, and both the defaults and a configuration file may admit
+/// more clients than those did.
+/// </summary>
+internal static class ClosedAccess
+{
+    /// <param name="added">The volumes whose exports and shares are unknown.</param>
+    /// <param name="known">The other volumes. They keep what the control plane gives them.</param>
+    /// <param name="present">All values of the control plane.</param>
+    /// <exception cref="StartException">The present exports or shares cannot be read.</exception>
+    public static List<(string Key, string Json)> For(IReadOnlyList<string> added, IReadOnlyList<string> known, ControlView present)
+    {
+        if (added.Count == 0) return [];
+
+        List<(string, string)> values =
+        [
+            (ExportsRecord.Key, SharingRecords.Write(Exports(added, known, present.Values.GetValueOrDefault(ExportsRecord.Key)))),
+            (SharesRecord.Key, SharingRecords.Write(Shares(added, known, present.Values.GetValueOrDefault(SharesRecord.Key)))),
+        ];
+
+        // Files still name the lost users and groups. New ones must not get their ids by chance.
+        if (!present.Values.ContainsKey(RetiredIds.Key)) values.Add((RetiredIds.Key, RetiredIds.AfterLoss().Format()));
+        return values;
+    }
+
+    private static List<ExportOptions> Exports(IReadOnlyList<string> added, IReadOnlyList<string> known, ControlValue? value)
+    {
+        var kept = (value is null ? known.Select(Closed) : ExportTable.WithDefaults(SharingRecords.ReadExports(value), known))
+            .Where(export => !added.Contains(export.Volume)).ToList();
+        return [.. kept, .. added.Select(Closed).Where(closed => !kept.Exists(export => export.IsAt(closed.Path)))];
+
+        static ExportOptions Closed(string volume) => ExportOptions.Default(volume) with { Clients = [] };
+    }
+
+    private static List<ShareOptions> Shares(IReadOnlyList<string> added, IReadOnlyList<string> known, ControlValue? value)
+    {
+        var said = value is null ? [] : SharingRecords.ReadShares(value);
+        var implied = said.Count > 0 && said.All(share => share.IsDefault()) ? known.Select(ShareOptions.Default) : [];
+        var kept = said.Union(implied.Where(share => said.All(other => other.Volume != share.Volume)))
+            .Where(share => !added.Contains(share.Volume)).ToList();
+
+        // While all shares are default ones, every volume gets one. A comment ends that, and changes no access.
+        return kept.TrueForAll(share => share.IsDefault()) ? [.. kept.Select(share => share with { Comment = share.Name })] : kept;
+    }
+}

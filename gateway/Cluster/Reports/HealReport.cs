@@ -1,0 +1,49 @@
+using System.Text.Json.Serialization;
+
+namespace Gateway.Cluster.Reports;
+
+/// <summary>What <c>nasgate heal --json</c> prints: the slices that nodes lack.</summary>
+internal sealed record HealReport
+{
+    /// <summary>The maximum number of files listed.</summary>
+    public const int FilesMax = 1000;
+
+    /// <summary>Counts copies: a slice that two nodes lack counts twice.</summary>
+    public required long OwedSlices { get; init; }
+
+    public required long OwedBytes { get; init; }
+
+    /// <summary>The nodes that lack something.</summary>
+    public required IReadOnlyList<OwingReport> Nodes { get; init; }
+
+    /// <summary>
+    /// The files that the owed slices belong to, at most <see cref="FilesMax"/>. Owed slices that are in no file belong to
+    /// checkpoints or to data that is being written.
+    /// </summary>
+    public required IReadOnlyList<OwedFileReport> Files { get; init; }
+
+    /// <summary>Joins the reports of several volumes.</summary>
+    public static HealReport Sum(List<HealReport> reports) => new()
+    {
+        OwedSlices = reports.Sum(report => report.OwedSlices),
+        OwedBytes = reports.Sum(report => report.OwedBytes),
+        Nodes = [.. reports.SelectMany(report => report.Nodes)],
+        Files = [.. reports.SelectMany(report => report.Files).Take(FilesMax)],
+    };
+}
+
+/// <summary>What one node lacks of a volume.</summary>
+/// <param name="State">As in the status. Slices owed to a node that is not "up" wait until it is.</param>
+/// <param name="Slices">The number of owed slices.</param>
+/// <param name="Bytes">The size of these slices.</param>
+internal sealed record OwingReport(string Volume, string Node, string State, long Slices, long Bytes);
+
+/// <summary>A file that is not on all of its nodes.</summary>
+/// <param name="Path">The path as <c>nasgate verify</c> takes it.</param>
+/// <param name="Bytes">The bytes to copy.</param>
+/// <param name="Nodes">The nodes that lack some of the file.</param>
+internal sealed record OwedFileReport(string Path, long Bytes, IReadOnlyList<string> Nodes);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]
+[JsonSerializable(typeof(HealReport))]
+internal sealed partial class HealJson : JsonSerializerContext;

@@ -1,0 +1,23 @@
+using Gateway.FileSystem;
+using Gateway.FileSystem.Restores;
+
+namespace Gateway.Hosting.Monitoring;
+
+/// <summary>Describes restores that did not finish in one run.</summary>
+internal static class InterruptedRestores
+{
+    /// <summary>The event text for the outcome of a resumed restore.</summary>
+    public static string DescribeResumed(string volume, RestoreResult done) => done.Status == FileStatus.Ok
+        ? $"The interrupted restore of {done.Path} in {volume} is complete. To undo it, restore at {Format(done.Undo)}"
+        : $"In {volume}, {DescribeEnd(done)}";
+
+    private static string Format(long second) => Settings.PointInTimeText.Format(second);
+
+    public static string DescribeEnd(RestoreResult done) => $"the restore of {done.Path} " + done.Status switch
+    {
+        FileStatus.Unavailable => "was interrupted. It resumes when the volume is served again; see nasgate event list",
+        FileStatus.NoSpace => "stopped partway, because the nodes are full. Free some space and run it again",
+        FileStatus.AccessDenied => $"stopped partway, because you may no longer change {done.Changes.Refused}",
+        _ => "stopped partway, because that time is no longer kept",
+    } + $". To undo it, restore at {Format(done.Undo)}";
+}

@@ -1,0 +1,67 @@
+using Gateway.Administration.Operations.Claims;
+using Gateway.Kubernetes.Csi.V1;
+using Grpc.Core;
+
+namespace Gateway.Kubernetes.Csi.Provisioning;
+
+/// <summary>The calls for one existing claim.</summary>
+internal static class VolumeCalls
+{
+    public static Volume Describe(string volume, ClaimReport claim)
+    {
+        var described = new Volume
+        {
+            VolumeId = new ObjectId(volume, claim.Name).VolumeId,
+            CapacityBytes = claim.Settings.SizeBytes,
+            VolumeContext = { ["path"] = claim.MountPath },
+            ContentSource = claim.Settings switch
+            {
+                { FromClaim: { } name } => new() { Volume = new() { VolumeId = new ObjectId(volume, name).VolumeId } },
+                { FromSnapshot: { } name } => new() { Snapshot = new() { SnapshotId = new ObjectId(volume, name).SnapshotId } },
+                _ => null,
+            },
+        };
+        if (claim.Settings.Server is { } server) described.VolumeContext["server"] = server;
+        return described;
+    }
+
+    public static async Task<DeleteVolumeResponse> DeleteAsync(ClaimsClient claims, DeleteVolumeRequest request)
+    {
+        if (ObjectId.OfClaim(CsiErrors.Required(request.VolumeId, "volume_id")) is { } id) await claims.RemoveAsync(id);
+        return new DeleteVolumeResponse();
+    }
+
+    public static async Task<ControllerExpandVolumeResponse> ExpandAsync(ClaimsClient claims, ControllerExpandVolumeRequest request)
+    {
+        if (request.CapacityRange is null or { RequiredBytes: 0, LimitBytes: 0 }) throw CsiErrors.Invalid("capacity_range is required");
+        if (request.VolumeCapability is { } capability) VolumeCapabilities.Require(capability);
+
+        var (range, id) = (SizeRange.Of(request.CapacityRange), ObjectId.RequireClaim(request.VolumeId, "volume_id"));
+        var size = (await claims.GetAsync(id)).Settings.SizeBytes;
+        if (size > range.Max) throw CsiErrors.Of(StatusCode.OutOfRange, $"the claim has {size} bytes, and cannot shrink");
+        if (size < range.Min) size = (await claims.ExpandAsync(id, range.Min)).Settings.SizeBytes;
+        return new ControllerExpandVolumeResponse { CapacityBytes = size };
+    }
+
+    public static async Task<ValidateVolumeCapabilitiesResponse> ValidateAsync(
+        ClaimsClient claims, ValidateVolumeCapabilitiesRequest request)
+    {
+        var (problem, id) = (VolumeCapabilities.Problem(request.VolumeCapabilities), ObjectId.RequireClaim(request.VolumeId, "volume_id"));
+        var claim = await claims.GetAsync(id);
+        if (request.Parameters.Count > 0 && !ClassParameters.Parse(request.Parameters).Describe(id, claim.Settings))
+            problem ??= "the claim was created with other parameters";
+        if (request.VolumeContext.Count > 0 && Describe(id.Volume, claim).VolumeContext.Except(request.VolumeContext).Any())
+            problem ??= "the claim has another volume context";
+        if (problem is not null) return new() { Message = problem };
+
+        return new()
+        {
+            Confirmed = new()
+            {
+                VolumeCapabilities = { request.VolumeCapabilities },
+                VolumeContext = { request.VolumeContext },
+                Parameters = { request.Parameters },
+            },
+        };
+    }
+}
