@@ -20,9 +20,9 @@ public sealed partial class DocumentationTests
             .Distinct();
 
     [Test]
-    public void ArchitectureDescribesEverySourceFolder()
+    public void EverySourceFolderIsDescribed()
     {
-        var page = Path.Combine(SourceTree.Root, "docs/internals/architecture.md");
+        var page = Path.Combine(SourceTree.Root, "docs/internals/folders.md");
         Assert.That(page, Does.Exist);
         var text = File.ReadAllText(page);
         var missing = SourceFolders.Where(folder => !text.Contains($"`{folder}`", StringComparison.Ordinal));
@@ -35,7 +35,7 @@ public sealed partial class DocumentationTests
     public void ArchitectureNamesTypesThatExist()
     {
         var text = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/internals/architecture.md"));
-        var paths = text[text.IndexOf("## Paths", StringComparison.Ordinal)..text.IndexOf("## Folders", StringComparison.Ordinal)];
+        var paths = text[text.IndexOf("## Paths", StringComparison.Ordinal)..text.IndexOf("## What a failure does", StringComparison.Ordinal)];
         var files = SourceTree.CSharp.Select(file => Path.GetFileNameWithoutExtension(file.Name)).ToHashSet();
         var named = TypeName.Matches(paths).Select(match => match.Groups[1].Value).Distinct().ToList();
 
