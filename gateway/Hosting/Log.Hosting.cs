@@ -18,9 +18,6 @@ internal static partial class Log
     [LoggerMessage(6, LogLevel.Warning, "This standby gateway would currently fail to serve a volume: {Cause}")]
     public static partial void CouldNotServe(ILogger logger, string cause);
 
-    [LoggerMessage(7, LogLevel.Critical, "The volume is no longer served: {Reason}.")]
-    public static partial void VolumeStopped(ILogger logger, string reason);
-
     [LoggerMessage(
         9, LogLevel.Warning,
         "Node {Node} of volume {Volume} is {Role} and stays so, regardless of the settings. Only a membership change alters its role.")]

@@ -27,6 +27,4 @@ public static class FrameLimits
     public const int VolumesMax = 64;
 
     public const int NameBytesMax = 64;
-
-    public const int ReasonBytesMax = 512;
 }

@@ -63,9 +63,6 @@ public sealed class Lease
     /// <summary>The client has yet to acknowledge a break (SMB2_LEASE_FLAG_BREAK_IN_PROGRESS).</summary>
     public bool Breaking { get; private set; }
 
-    /// <summary>The state that the client was asked to break to; valid only while <see cref="Breaking"/>.</summary>
-    public LeaseState BreakingTo => _requested;
-
     /// <summary>Counts the changes of state; only clients of version 2 see it.</summary>
     public ushort Epoch { get; private set; }
 

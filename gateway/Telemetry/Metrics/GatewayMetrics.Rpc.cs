@@ -17,15 +17,11 @@ internal sealed partial class GatewayMetrics
     /// <summary>Seconds from a complete request to its complete reply, by program.</summary>
     public Histogram<double> RpcDuration { get; private set; } = null!;
 
-    public long RpcConnections => Volatile.Read(ref _rpcConnections);
-
     public long RpcRequestsTotal => _programs.Sum(program => program.RequestsTotal);
 
     public long RpcBytesIn => Volatile.Read(ref _rpcBytesIn);
 
     public long RpcBytesOut => Volatile.Read(ref _rpcBytesOut);
-
-    public long RpcViolations => Volatile.Read(ref _rpcViolations);
 
     public IReadOnlyList<RpcProgramCounters> RpcPrograms => _programs;
 

@@ -23,8 +23,6 @@ internal sealed partial class GatewayMetrics
     /// <summary>Seconds from the start of a command to its response.</summary>
     public Histogram<double> SmbDuration { get; private set; } = null!;
 
-    public long SmbConnections => Volatile.Read(ref _smbConnections);
-
     public long SmbRequestsTotal
     {
         get
@@ -39,8 +37,6 @@ internal sealed partial class GatewayMetrics
 
     /// <summary>Messages that were refused for this reason.</summary>
     public long SmbRefusalsOf(SmbRefusal cause) => Volatile.Read(ref _smbRefusals[(int)cause]);
-
-    public long SmbRequestsOf(Smb2Command command) => Volatile.Read(ref _smbRequests[(int)command]);
 
     public void SmbConnectionOpened()
     {

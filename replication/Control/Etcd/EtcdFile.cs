@@ -1,18 +1,13 @@
 using System.Buffers.Binary;
 using System.Text;
-using Gateway.Replication.Control.Etcd.Api;
-using Google.Protobuf;
 using Microsoft.Win32.SafeHandles;
 
 namespace Gateway.Replication.Control.Etcd;
 
-/// <summary>
-/// Reads the database of a stopped member, <c>member/snap/db</c>. etcd itself serves nothing without a quorum, and a learner cannot be
-/// forced to become one.
-/// </summary>
+/// <summary>Reads the database of a stopped member, <c>member/snap/db</c>, so that an etcd of the wrong version never opens it.</summary>
 /// <remarks>
 /// The file is a B+tree of bbolt, in the byte order of the machine. A page begins with its id (8 bytes), flags (2), number of elements
-/// (2) and number of further pages (4). The bucket <c>key</c> maps revisions, in ascending order, to <see cref="KeyValue"/>.
+/// (2) and number of further pages (4).
 /// </remarks>
 public sealed class EtcdFile
 {
@@ -25,36 +20,24 @@ public sealed class EtcdFile
     private const int DepthMax = 16;
     private const int PageRunBytesMax = 64 << 20;
 
-    /// <summary>A revision has 17 bytes. One more marks the deletion of a key.</summary>
-    private const int TombstoneBytes = 18;
-
     private readonly SafeFileHandle _file;
     private readonly HashSet<long> _visited = [];
     private int _pageBytes = 4096;
 
     private EtcdFile(SafeFileHandle file) => _file = file;
 
-    /// <summary>The latest values of a cluster.</summary>
-    /// <exception cref="ControlPlaneException">The file cannot be read, or is damaged.</exception>
-    public static ControlView Read(string path, Guid cluster) => Read(path, file => file.ReadValues(EtcdControlPlane.RootOf(cluster)));
-
     /// <summary>The version of the cluster, as the member last stored it; null if it never has.</summary>
     /// <exception cref="ControlPlaneException">The file cannot be read, or is damaged.</exception>
-    public static Version? ReadClusterVersion(string path) => Read(path, file =>
-    {
-        var stored = file.WalkBucket("cluster")?.FirstOrDefault(entry => entry.Key.Span.SequenceEqual("clusterVersion"u8)).Value ?? default;
-        return Version.TryParse(stored.Span, out var version) ? version : null;
-    });
-
-    private static T Read<T>(string path, Func<EtcdFile, T> read)
+    public static Version? ReadClusterVersion(string path)
     {
         try
         {
             using var file = File.OpenHandle(path);
-            return read(new EtcdFile(file));
+            var entries = new EtcdFile(file).WalkBucket("cluster") ?? [];
+            var stored = entries.FirstOrDefault(entry => entry.Key.Span.SequenceEqual("clusterVersion"u8)).Value;
+            return Version.TryParse(stored.Span, out var version) ? version : null;
         }
-        catch (Exception error) when (error
-            is InvalidDataException or ArgumentException or OverflowException or InvalidProtocolBufferException)
+        catch (Exception error) when (error is InvalidDataException or ArgumentException or OverflowException)
         {
             throw new ControlPlaneException($"{path} is damaged: {error.Message}", error);
         }
@@ -75,22 +58,6 @@ public sealed class EtcdFile
         foreach (var value in meta.Span[..56]) hash = unchecked((hash ^ value) * 1099511628211);
         return BinaryPrimitives.ReadUInt32LittleEndian(meta.Span) == Magic
             && BinaryPrimitives.ReadUInt64LittleEndian(meta.Span[56..]) == hash;
-    }
-
-    private ControlView ReadValues(string root)
-    {
-        var values = new SortedDictionary<string, ControlValue>(StringComparer.Ordinal);
-        foreach (var (revision, bytes) in WalkBucket("key") ?? throw new InvalidDataException("it has no keys"))
-        {
-            var value = KeyValue.Parser.ParseFrom(bytes.Span);
-            var key = value.Key.ToStringUtf8();
-            if (!key.StartsWith(root, StringComparison.Ordinal)) continue;
-
-            if (revision.Length == TombstoneBytes) values.Remove(key[root.Length..]);
-            else values[key[root.Length..]] = EtcdStore.ValueOf(value);
-        }
-
-        return new ControlView(values);
     }
 
     // A bucket is its root page and a sequence number. A small one has no page, and follows in place.

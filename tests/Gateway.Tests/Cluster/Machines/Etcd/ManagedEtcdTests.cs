@@ -1,7 +1,6 @@
 using Gateway.Cluster.Machines;
 using Gateway.Cluster.Machines.Etcd;
 using Gateway.Cluster.Records;
-using Gateway.Replication.Control.Etcd;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Cluster.Machines.Etcd;
@@ -69,26 +68,18 @@ public sealed class ManagedEtcdTests
         await using var machines = new EtcdMachines();
         machines.Site("a");
         var serial = machines.Renew("a");
-        var large = $"\"{new string('x', 20_000)}\"";
-        await machines.FoundAsync("a", async plane =>
-        {
-            for (var key = 0; key < 20; key++) await plane.CompareAndSetAsync($"large/{key}", 0, large, default);
-            await plane.DeleteAsync("large/7", (await plane.ReadAsync("large/7", default))!.Version, default);
-        });
+        await machines.FoundAsync("a");
         await machines.JoinAsync("b");
         await machines.UntilPlacesAsync("b", "Ab");
-        await machines.PutAsync("a", "large/3", "3");
-        var expected = ClusterDocument.Of(machines.Cluster, await machines["a"].Plane.ListAsync("", default)).Format();
-        await machines.UntilAsync(async () => (await machines.ReadCopyAsync("b", copy => EtcdFile.Read(copy, machines.Cluster))).Values.Values.Any(value => value.Json == "3"));
-        Assert.That(Stored, Throws.TypeOf<StartException>(), "the member runs");
         await machines.StopAsync("a", "b");
-        Assert.That(Stored(), Is.EqualTo(expected));
+        var files = machines.Site("b").Files;
+        var database = File.ReadAllBytes(EtcdFiles.DatabaseIn(files.Data));
 
         Assert.That(
             () => machines.FoundAsync("b", _ => throw new OperationCanceledException()),
             Throws.InstanceOf<OperationCanceledException>());
         Assert.That(() => machines.StartAsync("b"), Throws.TypeOf<StartException>().With.Message.Contains("nasgate recover"));
-        Assert.That(Stored(), Is.EqualTo(expected));
+        Assert.That(File.ReadAllBytes(EtcdFiles.DatabaseIn(files.ListAside().Single())), Is.EqualTo(database));
 
         machines.Revoke("b", serial);
         await machines.FoundAsync("b");
@@ -96,9 +87,6 @@ public sealed class ManagedEtcdTests
         await machines.UntilAsync(() => Task.FromResult(machines["a"].Failure.IsCompleted));
         Assert.That((machines.Site("a").Files.HasData, machines.Site("a").Files.ListAside().Count), Is.EqualTo((false, 1)));
         await machines.UntilPlacesAsync("b", "B");
-
-        string Stored() =>
-            ClusterDocument.Of(machines.Cluster, EtcdDatabase.Read(machines.Site("b").Directory, machines.Cluster)!).Format();
     }
 
     [Test]
