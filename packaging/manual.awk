@@ -12,6 +12,7 @@ function roff(text) {
 { sub(/^ +/, "") }
 section == "Description:" { description = description $0 " " }
 section == "Usage:" { print ".SS \"" roff($0) "\""; print roff(description) }
+section == "Examples:" { print (sub(/^# /, "") ? ".PP\n" roff($0) ":" : ".br\n.B \"" roff($0) "\"") }
 section == "Arguments:" || section == "Options:" {
   at = match($0, /  +/)
   name = at ? substr($0, 1, at - 1) : $0

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Gateway.Replication.Control;
 using Gateway.Replication.Disks;
@@ -17,9 +16,6 @@ internal static class CommandLine
     public static async Task<int> RunAsync(string[] arguments, Func<string, string?> environment)
     {
         var root = Commands.Root(environment);
-
-        // It is also the path of a directory.
-        root.Options.OfType<HelpOption>().Single().Aliases.Remove("/h");
         var parse = root.Parse(Synonyms.Resolve(root, arguments), Parsing);
         if (UsageMistake.Of(parse) is { } mistake) return Fail(ErrorCode.Invalid, mistake, ExitCode.Usage);
 

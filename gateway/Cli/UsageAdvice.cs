@@ -9,7 +9,7 @@ internal static class UsageAdvice
     /// <summary>For the nouns that have no <c>set</c>.</summary>
     private static readonly Dictionary<string, string> Changing = new()
     {
-        ["group"] = "to change its members, use 'user set NAME --groups GROUP,…'",
+        ["group"] = "to change its members, use 'group add-member' or 'group remove-member'",
         ["token"] = "a token cannot be changed: remove it and add another",
         ["snapshot"] = "a snapshot cannot be changed: remove it and add another",
         ["node"] = "a node's settings are the options that it is started with",

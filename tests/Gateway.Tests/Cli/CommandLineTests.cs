@@ -184,7 +184,7 @@ public sealed class CommandLineTests
     [TestCase("--data d usr list", "unknown command 'usr'; did you mean 'user'?")]
     [TestCase("--data d --json user", "'user' needs a command")]
     [TestCase("--data d", "specify a command")]
-    [TestCase("group set staff", "'group' has add, list, show, remove, add-member, remove-member; to change its members, use 'user set")]
+    [TestCase("group set staff", "'group' has add, list, show, remove, add-member, remove-member; to change its members, use 'group add-member")]
     [TestCase("token edit a", "'token' has add, list, show, remove; a token cannot be changed")]
     [TestCase("group passwd a", "'group' has add, list, show, remove")]
     [TestCase("file versions /a", "'file get PATH --at TIME'")]

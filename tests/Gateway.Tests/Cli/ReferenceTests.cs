@@ -14,13 +14,7 @@ public sealed partial class ReferenceTests
     private const string End = "<!-- End of the generated part. -->\n";
 
     /// <summary>The commands that begin a section.</summary>
-    private static readonly Dictionary<string, string> Headings = new()
-    {
-        ["up"] = "Servers, volumes and the cluster",
-        ["status"] = "Monitoring and repair",
-        ["console"] = "Logins, users and tokens",
-        ["share"] = "Shares, files and history",
-    };
+    private static readonly Dictionary<string, string> Headings = Commands.Groups(_ => null).ToDictionary(group => group.Commands[0].Name, group => group.Title);
 
     [Test]
     public void The_page_of_commands_is_current() => Compare("commands.md", DescribeCommands().Concat(DescribeAliases()));
