@@ -1,7 +1,7 @@
 namespace Gateway;
 
 /// <summary>A feature that writes something which older versions cannot read or would misread (formats.md).</summary>
-/// <param name="Feature">The subject of a message such as "history needs format 2".</param>
+/// <param name="Feature">The subject of a message such as "history needs Nasgate 0.2".</param>
 /// <param name="Format">The first format that has the feature.</param>
 public sealed record FormatNeed(string Feature, int Format)
 {
@@ -10,4 +10,11 @@ public sealed record FormatNeed(string Feature, int Format)
 
     /// <summary>The nodes must know the format too, and not only the gateways.</summary>
     public bool OfNodes { get; init; }
+
+    /// <summary>The version of Nasgate that has brought a format. Users know only that number.</summary>
+    public static string VersionOf(int format) => $"0.{format}";
+
+    /// <summary>The version of a process, from what it publishes. Until format 7, all programs called themselves 0.1.0.</summary>
+    public static string VersionOf(int format, string published) =>
+        published.StartsWith("0.1.0", StringComparison.Ordinal) ? VersionOf(format) + published["0.1".Length..] : published;
 }

@@ -18,9 +18,10 @@ internal static class VersionText
 
     private static string Describe(ProcessVersion process)
     {
-        if (process.Version is not { } version) return "an older version";
+        if (process.Version is null) return "an older version";
 
+        var version = FormatNeed.VersionOf(process.Format, process.Version);
         var plus = version.IndexOf('+', StringComparison.Ordinal);
-        return $"version {(plus < 0 ? version : version[..Math.Min(version.Length, plus + 1 + CommitLetters)])}, format {process.Format}";
+        return $"version {(plus < 0 ? version : version[..Math.Min(version.Length, plus + 1 + CommitLetters)])}";
     }
 }

@@ -97,8 +97,9 @@ internal sealed class ClusterControl : IDisposable
                     throw new StartException("the data directory belongs to a machine of a cluster: start it with nasgate up");
                 if (record.IsSupported() && record.Cluster == _cluster) return;
 
+                var version = FormatNeed.VersionOf(record.Format);
                 throw new StartException(record.Cluster == _cluster
-                    ? $"the control plane has format {record.Format}, which this version of nasgate does not support"
+                    ? $"the control plane was written by version {version}, and this version of nasgate cannot read it"
                     : $"the control plane belongs to cluster {record.Cluster}, but the secret belongs to {_cluster}");
             }
 

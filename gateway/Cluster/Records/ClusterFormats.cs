@@ -98,8 +98,9 @@ internal sealed class ClusterFormats : IAsyncDisposable
             && ClusterJson.Read(ClusterRecord.Key, value, ClusterJson.Default.ClusterRecord) is var record && record.Format < need.Format)
         {
             var json = ClusterJson.Write(record with { Format = need.Format }, ClusterJson.Default.ClusterRecord);
+            var version = FormatNeed.VersionOf(need.Format);
             if (await control.CompareAndSetAsync(ClusterRecord.Key, value.Version, json, cancellation) is not null)
-                Log.FormatRaised(_logger, need.Format);
+                Log.FormatRaised(_logger, version);
         }
     }
 

@@ -44,6 +44,6 @@ internal static partial class Log
         + "to more clients by default. Use `nasgate cluster apply` to change it.")]
     public static partial void StillNamed(ILogger logger, string kind, string volume);
 
-    [LoggerMessage(118, LogLevel.Information, "All gateways know format {Format}. Older versions can no longer start in this cluster.")]
-    public static partial void FormatRaised(ILogger logger, int format);
+    [LoggerMessage(118, LogLevel.Information, "All gateways have version {Version}. Older versions can no longer start in this cluster.")]
+    public static partial void FormatRaised(ILogger logger, string version);
 }

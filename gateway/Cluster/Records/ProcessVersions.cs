@@ -55,7 +55,8 @@ internal sealed class ProcessVersions(IReadOnlyList<ProcessVersion> all)
             ? $"; if {stopped.Name} will not be started again: nasgate gateway remove {stopped.Name}"
             : "";
         throw OperationException.Conflict(
-            $"{need.Feature} needs format {need.Format}, but {names} {verb} an older version", $"upgrade {them} first{retired}");
+            $"{need.Feature} needs Nasgate {FormatNeed.VersionOf(need.Format)}, but {names} {verb} an older version",
+            $"upgrade {them} first{retired}");
     }
 
     private static async Task<IEnumerable<string>> ListMembersAsync(IControlPlane control, CancellationToken cancellation)

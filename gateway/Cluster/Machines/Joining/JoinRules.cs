@@ -25,8 +25,8 @@ internal static class JoinRules
         if (request.Format < FormatNeed.Newest)
         {
             throw OperationException.Conflict(
-                $"this machine has nasgate {PlainText.Of(request.Version)}, which is older than the cluster's "
-                + $"{ProcessVersions.OwnVersion}: upgrade it first");
+                $"this machine has nasgate {PlainText.Of(FormatNeed.VersionOf(request.Format, request.Version))}, "
+                + $"which is older than the cluster's {ProcessVersions.OwnVersion}: upgrade it first");
         }
 
         var ahead = request.Time - now;

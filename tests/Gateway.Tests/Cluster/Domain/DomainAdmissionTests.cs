@@ -69,8 +69,8 @@ public sealed class DomainAdmissionTests : RealmFixture
         await using var older = await Control.AnnounceAsync("gateways/b", """{"address":"","format":6}""", TimeSpan.FromHours(1), default);
         await MoveToAsync(Record);
 
-        await Assert.ThatAsync(() => Admission.SetComputersAsync(areEveryone: false, default), Fails.With(ErrorCode.Conflict, "format 7"));
-        await Assert.ThatAsync(() => MoveToAsync(Rebuilt), Fails.With(ErrorCode.Conflict, "format 7"));
+        await Assert.ThatAsync(() => Admission.SetComputersAsync(areEveryone: false, default), Fails.With(ErrorCode.Conflict, "Nasgate 0.7"));
+        await Assert.ThatAsync(() => MoveToAsync(Rebuilt), Fails.With(ErrorCode.Conflict, "Nasgate 0.7"));
         Assert.That(Record.FindNeed().Format, Is.EqualTo(6));
     }
 
