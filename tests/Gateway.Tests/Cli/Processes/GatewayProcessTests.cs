@@ -48,7 +48,7 @@ public sealed class GatewayProcessTests
         Assert.That(await running, Is.EqualTo(ExitCode.Success));
     }
 
-    // Another process may take a free port before it is used.
+    // The two ports open one after the other. Another process may take a free port before it is used.
     private async Task<(Task<int> Running, int Port)> StartAsync(IPEndPoint etcd, CancellationToken stop)
     {
         using var timeout = new CancellationTokenSource(StartMax);
@@ -58,7 +58,7 @@ public sealed class GatewayProcessTests
             var running = GatewayProcess.RunAsync(Options(etcd, port), stop);
             while (!running.IsCompleted)
             {
-                if (await IsListeningAsync(port)) return (running, port);
+                if (await IsListeningAsync(port) && await IsListeningAsync(_httpPort)) return (running, port);
                 await Task.Delay(20, timeout.Token);
             }
 
@@ -66,7 +66,7 @@ public sealed class GatewayProcessTests
             {
                 await running;
             }
-            catch (StartException error) when (error.Message.Contains($"{port}", StringComparison.Ordinal))
+            catch (StartException error) when (error.Message.Contains($"{port}") || error.Message.Contains($"{_httpPort}"))
             {
                 // The port was taken, so try another one.
             }
