@@ -35,7 +35,7 @@ public sealed class EtcdControlPlane : IControlPlane, IDisposable
     }
 
     /// <summary>What all keys of a cluster begin with in etcd.</summary>
-    public static string RootOf(Guid cluster) => $"/nasgate/{cluster}/";
+    private static string RootOf(Guid cluster) => $"/nasgate/{cluster}/";
 
     /// <summary>The values of another cluster, over the same connections. It is valid until this object is disposed.</summary>
     public IControlPlane Beside(Guid cluster) => new EtcdControlPlane(_client, cluster, _time, _logger);
