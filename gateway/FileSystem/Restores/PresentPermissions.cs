@@ -7,6 +7,7 @@ namespace Gateway.FileSystem.Restores;
 internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
 {
     private const uint SetId = Permissions.SetUid | Permissions.SetGid;
+    private const uint ReadAndWrite = Permissions.Read | Permissions.Write;
 
     /// <summary>An operator restores without the right to read, and could have put a name or a directory of their own in the way.</summary>
     private bool MayRead => scope.Job.Rights is not null;
@@ -30,7 +31,42 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
         var kept = hasOtherList && last.Origin.Follows ? last.With(ListOrigin.Own) : last;
         if (FindSuccessor(present, past, staysPrivate) is { } successor) return MayRead || follows ? successor : Reconcile(kept, successor);
 
-        return follows && FindParent(place) is { } parent ? Following.Inherit(last, parent, sids, past.Inode.IsDirectory) ?? last : kept;
+        return follows && FindParent(place) is { } parent
+            ? ChooseForFreeName(place, source, past, parent, last)
+            : ChooseForFreeName(place, source, past, null, kept);
+    }
+
+    /// <param name="parent">Null unless the inode is to follow it.</param>
+    private InodePermissions ChooseForFreeName(
+        RestorePlace place, ulong source, InodeVersion past, InodePermissions? parent, InodePermissions last)
+    {
+        var own = parent is null ? last : Following.Inherit(last, parent, sids, past.Inode.IsDirectory) ?? last;
+        if (FindFormerSuccessor(place, source, past) is not { } former || former == own) return own;
+        if (!former.Origin.IsOwn && (former.Origin.Follows || former.Origin != own.Origin || former.Uid != own.Uid)) return own;
+
+        // Whoever may write the directory could have made and deleted it, unseen, and must gain nothing by that.
+        if (parent is not null && AdmitsWritersOf(parent, own)) return former with { Limit = own.Limit };
+
+        return past.Inode.IsDirectory ? own : Narrow(own, WithOwnersOf(own, former), ReadAndWrite);
+    }
+
+    // It took the name after the restored inode, and has lost it too.
+    private InodePermissions? FindFormerSuccessor(RestorePlace place, ulong source, InodeVersion past)
+    {
+        if (scope.FindLastHolder(place, source) is not { } holder || holder == source) return null;
+        if (scope.FindLatest(holder) is not { } version || version.Inode.Type != past.Inode.Type) return null;
+        if (past.Inode.IsDirectory && (scope.Find(source) ?? scope.Find(place)) is not null) return null;
+
+        var last = version.Permissions;
+        return !MayRead && last.Origin.Follows && CompareSources(place, source, scope.FindLastDirectory(holder)).HasOtherList
+            ? last.With(ListOrigin.Own)
+            : last;
+    }
+
+    private bool AdmitsWritersOf(InodePermissions directory, InodePermissions inode)
+    {
+        var (above, list) = (directory.ToList(sids), inode.ToList(sids));
+        return above.Trustees.Where(above.Writes).All(list.Admits);
     }
 
     /// <param name="directory">Where the inode is now, or last was.</param>
@@ -58,16 +94,27 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
     // The earlier content must get no further readers, and the name must stay as closed as it is.
     private InodePermissions Reconcile(InodePermissions last, InodePermissions successor)
     {
-        if (successor.Uid == last.Uid) return scope.Job.IsByRoot || successor == last ? successor : Narrow(last, successor);
+        if (successor.Uid == last.Uid)
+            return scope.Job.IsByRoot || successor == last ? successor : Narrow(last, successor, Permissions.Read);
 
         // The other owner could open the file.
-        return successor.Origin.IsOwn ? Narrow(last, successor with { Uid = last.Uid }) : last;
+        return successor.Origin.IsOwn ? Narrow(last, WithOwnersOf(last, successor), ReadAndWrite) : last;
     }
 
-    private InodePermissions Narrow(InodePermissions last, InodePermissions successor)
+    // The group of the successor gets an entry, so the list means the same.
+    private InodePermissions WithOwnersOf(InodePermissions last, InodePermissions successor)
     {
-        var chosen = IsWithin(successor, last, Permissions.Read) ? successor
-            : IsWithin(last, successor, Permissions.Read | Permissions.Write) ? last
+        var lists = successor.ToAcls(sids);
+        return successor.Descriptor is null && PosixInheritance.ForGroup(lists.Access, successor.Gid, last.Gid) is { } access
+            ? successor.With(lists with { Access = access }) with { Uid = last.Uid, Gid = last.Gid }
+            : successor with { Uid = last.Uid };
+    }
+
+    /// <param name="rights">Those that nobody may gain from the successor.</param>
+    private InodePermissions Narrow(InodePermissions last, InodePermissions successor, uint rights)
+    {
+        var chosen = IsWithin(successor, last, rights) ? successor
+            : IsWithin(last, successor, ReadAndWrite) ? last
             : null;
         return chosen is null ? new InodePermissions(last.Uid, last.Gid, last.Mode & Permissions.OfOwner).With(ListOrigin.Own)
             : !chosen.Origin.IsOwn && (last.Origin.IsOwn || successor.Origin.IsOwn) ? chosen.With(ListOrigin.Own)

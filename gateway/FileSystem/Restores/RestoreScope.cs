@@ -75,6 +75,15 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
             : 0;
     }
 
+    /// <summary>The inode that has a name or had it last: in the present directory, or else in that of the restored time.</summary>
+    public ulong? FindLastHolder(RestorePlace place, ulong source)
+    {
+        using var rows = store.OpenSnapshot();
+        var latest = new LatestRows(rows, null);
+        return (place.Directory.IsNew ? null : latest.FindHolder(place.Directory.Number, place.Name))
+            ?? (NameRows.TryGetPlace(past, source, out var directory, out _) ? latest.FindHolder(directory, place.Name) : null);
+    }
+
     public bool HasContentOf(PresentInode present, ulong source, InodeVersion then)
     {
         using var rows = store.OpenSnapshot();

@@ -179,6 +179,64 @@ public sealed class LastingPermissionsTests : OfficeFixture
         Assert.That(Try(share, "pay"), Is.EqualTo(expected));
     }
 
+    [Test]
+    public async Task A_restriction_outlasts_the_deletion_of_what_had_taken_the_name(
+        [Values("ann", "operator")] string who, [Values("D/pay", "D")] string closed, [Values("D/pay", "D")] string deleted)
+    {
+        var share = $"Gone{who}{closed.Length}{deleted.Length}";
+        await RunAsync($"share add {share} --write sales");
+        await PutAsync($"/{share}/D/", $"/{share}/D/pay");
+        await RunAsync($"snapshot add {share}");
+        await RunAsync($"file remove /{share}/{closed} --recursive");
+        if (closed == "D") await PutAsync($"/{share}/D/");
+        await PutAsync($"/{share}/D/pay");
+        await RunAsync($"permission set /{share}/{closed} --write ann --replace --recursive");
+        await RunAsync($"file remove /{share}/{deleted} --recursive");
+
+        var token = who == "ann" ? await LogOnAsync(who) : await AddPersonAsync($"op{share}", who);
+        await AskAsync("POST volumes/files/restore", new { path = $"/{share}/{deleted}", at = share }, token);
+        await RunAsync($"share set {share} --read carl");
+
+        Assert.That(Try(share, @"D\pay"), Is.EqualTo("ann write, bob none, carl none, dora none"));
+    }
+
+    [Test]
+    public async Task An_operator_does_not_open_a_file_that_was_saved_anew_and_moved_to_a_private_folder()
+    {
+        await RunAsync("share add Anew --write sales");
+        await PutAsync("/Anew/f", "/Anew/Payroll/");
+        await RunAsync("permission set /Anew/Payroll --write ann --replace --recursive");
+        await RunAsync("snapshot add anew");
+        await RunAsync("file remove /Anew/f");
+        await PutAsync("/Anew/f");
+        await RunAsync("file move /Anew/f /Anew/Payroll/f");
+
+        await AskAsync("POST volumes/files/restore", new { path = "/Anew/f", at = "anew" }, await AddPersonAsync("opanew", "operator"));
+
+        Assert.That(Try("Anew", "f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
+    }
+
+    [TestCase("operator", false, "ann,dora")]
+    [TestCase("operator", true, "ann,dora")]
+    [TestCase("ann", true, "ann,bob,dora")]
+    public async Task Nobody_gains_by_giving_their_file_the_name_of_a_private_one(string who, bool isDeleted, string writers)
+    {
+        var share = $"Taken{who}{isDeleted}";
+        await RunAsync($"share add {share} --write sales,dora");
+        await AskAsync($"PUT volumes/files/content?path=/{share}/pay", new StringContent("secret"));
+        await RunAsync($"permission set /{share}/pay --write ann --read dora --replace");
+        await RunAsync($"snapshot add {share}");
+        await RunAsync($"file remove /{share}/pay");
+        await PutAsync($"/{share}/pay");
+        await RunAsync($"permission set /{share}/pay --write {writers} --replace --owner dora");
+        if (isDeleted) await RunAsync($"file remove /{share}/pay");
+
+        var token = who == "ann" ? await LogOnAsync(who) : await AddPersonAsync($"op{share}", who);
+        await AskAsync("POST volumes/files/restore", new { path = $"/{share}/pay", at = share }, token);
+
+        Assert.That(Try(share, "pay"), Is.EqualTo("ann write, bob none, carl none, dora read"));
+    }
+
     [TestCase("600", "ann none, bob none, carl none, dora none")]
     [TestCase("644", "ann write, bob write, carl none, dora none")]
     public async Task A_copied_file_stays_closed_when_its_private_folder_loses_its_readers_and_regains_them(string mode, string expected)

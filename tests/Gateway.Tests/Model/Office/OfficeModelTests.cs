@@ -7,7 +7,7 @@ namespace Gateway.Tests.Model.Office;
 /// <inheritdoc cref="ModelTests" path="/remarks"/>
 public sealed class OfficeModelTests
 {
-    private const string UsualSeeds = "1-4,105,1013,3397";
+    private const string UsualSeeds = "1-4,105,1013,3397,5523";
     private const int Steps = 70;
 
     private static IEnumerable<int> Seeds() => Dice.ReadSeeds(UsualSeeds);

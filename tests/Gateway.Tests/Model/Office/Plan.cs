@@ -20,6 +20,9 @@ internal sealed record Item(string Name, string? Parent, bool IsFolder, AccessLi
 
     /// <summary>It has the permissions of an earlier time or place, so only the lists above it are certain.</summary>
     public bool IsUncertain { get; init; }
+
+    /// <summary>It was restored while it did not follow its parent. That list still restricts the versions before the restore.</summary>
+    public bool HasEarlierList { get; init; }
 }
 
 /// <summary>What the administrator meant, at one time. It knows no ACLs, modes or owners.</summary>
@@ -100,8 +103,12 @@ internal sealed record Plan(ImmutableSortedDictionary<string, Item> Items)
     }
 
     /// <summary>A copied file has missed the changes that were made while it was deleted.</summary>
-    public Plan Restored(Item file, bool byAdministrator) =>
-        With(file with { IsDeleted = false, IsUncertain = file.IsUncertain || byAdministrator || file is { IsDeleted: true, IsCopied: true, Own: null } });
+    public Plan Restored(Item file, bool byAdministrator) => With(file with
+    {
+        IsDeleted = false,
+        IsUncertain = file.IsUncertain || byAdministrator || (file.IsDeleted && file is { IsCopied: true, Own: null } or { HasEarlierList: true }),
+        HasEarlierList = file is not { HasEarlierList: false, Own: null, IsCopied: false, IsUncertain: false },
+    });
 
     // The copied files that a change reaches follow from then on.
     private Plan Decided(Item top) => Below(top)
