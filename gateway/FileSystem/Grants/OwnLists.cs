@@ -33,7 +33,8 @@ internal readonly struct OwnLists(PermissionJob job, SidMap sids)
     }
 
     // A job that was interrupted meets descriptors from which it has removed a reader itself. They have all its grants.
-    private bool IsShutOut(Trustee reader, InodePermissions permissions, GrantList list) => permissions.Descriptor is not null
+    private bool IsShutOut(Trustee reader, InodePermissions permissions, GrantList list) =>
+        job.IsResumed && permissions.Descriptor is not null
         && job.Grants.Any(grant => grant.Trustee == reader && grant.Bits == 0)
         && job.Grants.Where(grant => grant.Bits != 0).All(grant => list.Admits(grant.Trustee));
 }

@@ -24,6 +24,9 @@ internal sealed record PermissionJob(InodeId Top, string Path)
 
     public bool IsRecursive { get; init; }
 
+    /// <summary>It was read from its row, so a part of the tree may have been changed already.</summary>
+    public bool IsResumed { get; init; }
+
     public IReadOnlyList<Grant> Grants { get; init; } = [];
 
     /// <summary>All other entries are removed, and everything below follows the top, also what had its own list.</summary>
@@ -73,6 +76,7 @@ internal sealed record PermissionJob(InodeId Top, string Path)
         var job = new PermissionJob(new InodeId(reader.ReadUInt64(), reader.ReadUInt32()), reader.ReadString())
         {
             IsRecursive = true,
+            IsResumed = true,
             Id = reader.ReadInt64(),
             Undo = reader.ReadInt64(),
             Replaces = reader.ReadBoolean(),

@@ -72,7 +72,7 @@ public sealed class TreePermissionsTests : TreeFixture
 
         using var rows = Store.OpenSnapshot();
         var found = PermissionJob.Find(rows)!;
-        Assert.That(found with { Grants = job.Grants, Readers = job.Readers, Writers = job.Writers, Demoted = job.Demoted, Excluded = job.Excluded }, Is.EqualTo(job));
+        Assert.That(found with { Grants = job.Grants, Readers = job.Readers, Writers = job.Writers, Demoted = job.Demoted, Excluded = job.Excluded }, Is.EqualTo(job with { IsResumed = true }));
         Assert.That(found.Writers, Is.EqualTo(job.Writers));
         Assert.That(found.Demoted, Is.EqualTo(job.Demoted));
         Assert.That(found.Grants.SequenceEqual(job.Grants) && found.Readers.SequenceEqual(job.Readers) && found.Excluded.SequenceEqual(job.Excluded));
@@ -107,6 +107,22 @@ public sealed class TreePermissionsTests : TreeFixture
         await RunAsync(new PermissionJob(file, "/f") { Grants = [BobWrites with { Level = null }] });
         Assert.That(
             (await Tree.Security.ReadDescriptorAsync(file)).Descriptor!.Dacl, Is.EqualTo(new AccessControlList(entries[0], entries[1] with { Flags = AceFlags.None })), "It has its own list now.");
+    }
+
+    [Test]
+    public async Task A_Windows_list_stays_closed_to_a_reader_who_is_removed_above_and_added_again([Values] bool isInPrivateFolder)
+    {
+        var top = await MakeDirectoryAsync(Tree.Root, "top");
+        var folder = isInPrivateFolder ? await MakeDirectoryAsync(top, "private") : top;
+        var file = await CreateAsync(folder, "f");
+        var list = new AccessControlList(new AccessControlEntry(AceType.AccessAllowed, AceFlags.None, AccessMask.FileAll, WellKnownSids.Administrators));
+        await OkAsync(Tree.Security.SetDescriptorAsync(file, new SecurityDescriptor { Dacl = list }, Root));
+        await RunAsync(new PermissionJob(folder, "/folder") { Grants = [BobWrites], Replaces = true });
+        await RunAsync(new PermissionJob(top, "/top") { IsRecursive = true, Grants = [BobWrites with { Level = null }], Readers = [BobWrites.Trustee] });
+
+        await RunAsync(new PermissionJob(folder, "/folder") { IsRecursive = true, Grants = [BobWrites] });
+
+        Assert.That(await RightsAsync(file, Bob), Is.EqualTo(AccessRights.None));
     }
 
     // A new entry widens the mask, which must not wake what the mask had taken from others.
