@@ -22,6 +22,17 @@ public sealed class AuthenticatedUserTests
         });
     }
 
+    [TestCase(@"CORP\ann", @"CORP\anne", 1000u, ExpectedResult = true)]
+    [TestCase(@"CORP\ann", @"CORP\ann", 1001u, ExpectedResult = false)]
+    [TestCase(@"CORP\ann", "ann", 1000u, ExpectedResult = false)]
+    [TestCase("ann", "anne", 1000u, ExpectedResult = false)]
+    [TestCase("ann", "ann", 1000u, ExpectedResult = true)]
+    public bool Only_an_account_of_a_domain_stays_the_same_under_a_new_name(string name, string otherName, uint otherUid)
+    {
+        var user = new AuthenticatedUser { Name = name, Uid = 1000, Gid = 100, Groups = [] };
+        return user.IsSameAccount(user with { Name = otherName, Uid = otherUid });
+    }
+
     [Test]
     public void Uid_zero_is_the_administrator_and_nobody_is_nobody()
     {
