@@ -13,7 +13,9 @@ export const Restorable = createContext(true);
 const pathsMax = 8;
 const order = ["removed", "changed", "moved", "added"];
 
-function Permissions({ total, paths }: { total: number; paths: string[] }) {
+function Permissions({ of }: { of: Difference }) {
+  const total = of.permissions ?? 0;
+  const paths = (of.permissionPaths ?? []).slice(0, pathsMax);
   return total === 0 ? null : (
     <>
       <p>
@@ -26,6 +28,8 @@ function Permissions({ total, paths }: { total: number; paths: string[] }) {
         ))}
         {total > paths.length && <li>and {number(total - paths.length)} more</li>}
       </ul>
+      {!!of.gainers?.length && <p>More access for: {plain(of.gainers.join(", "))}.</p>}
+      {!!of.losers?.length && <p>Less access for: {plain(of.losers.join(", "))}.</p>}
     </>
   );
 }
@@ -50,7 +54,12 @@ function Changes({ of }: { of: Difference }) {
           {rest > 0 && <li>and {number(rest)} more</li>}
         </ul>
       )}
-      <Permissions total={of.permissions ?? 0} paths={(of.permissionPaths ?? []).slice(0, pathsMax)} />
+      {of.servedPaths?.map((path) => (
+        <p>
+          <strong>{plain(path)} is removed or moved, and a share or export needs it.</strong>
+        </p>
+      ))}
+      <Permissions of={of} />
       {!!of.skipped && <p>Skipped, because they are excluded from the history: {number(of.skipped)}.</p>}
       {of.splitFiles > 0 && <p>Hard links to names outside this path are broken for {count(of.splitFiles, "file")}.</p>}
     </>

@@ -48,12 +48,21 @@ internal sealed class RestoreCommand(Verbs verbs)
             yield return "To get such a file from a snapshot, use --to, or run 'nasgate history include' first.";
         }
 
+        foreach (var path in difference.ServedPaths ?? [])
+            yield return $"{PlainText.Of(path)} is removed or moved, and a share or export needs it.";
+        foreach (var line in SummarizePermissions(difference)) yield return line;
+    }
+
+    private static IEnumerable<string> SummarizePermissions(RestoreDifference difference)
+    {
         if (difference is not { Permissions: > 0, PermissionPaths: { } paths }) yield break;
 
         yield return $"Owner, group, mode or ACL are reverted for {CountText.Format(difference.Permissions, "path")}:";
         foreach (var path in paths.Take(PermissionPathsMax)) yield return $"  {PlainText.Of(path)}";
         var rest = difference.Permissions - Math.Min(paths.Count, PermissionPathsMax);
         if (rest > 0) yield return Text($"  and {rest:N0} more");
+        if (difference.Gainers is [_, ..] gainers) yield return PlainText.Of($"More access for: {string.Join(", ", gainers)}.");
+        if (difference.Losers is [_, ..] losers) yield return PlainText.Of($"Less access for: {string.Join(", ", losers)}.");
         yield return "Users who gain access this way can also read the history there, including deleted files.";
     }
 

@@ -1,3 +1,6 @@
+using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Security;
+
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>The differences between the restored version and the current one. Files, links and directories count alike.</summary>
@@ -29,6 +32,15 @@ internal sealed class RestoreChanges
     /// <summary>The first paths that get earlier permissions.</summary>
     public List<string> PermissionPaths { get; } = [];
 
+    /// <summary>The first different changes of permissions. Most files of a tree have the same one.</summary>
+    public HashSet<(InodePermissions Before, InodePermissions After)> Reversions { get; } = [];
+
+    /// <summary>Those of the volume, to read Windows ACLs. Null if nothing was compared.</summary>
+    public SidMap? Sids { get; init; }
+
+    /// <summary>Directories that are removed or moved, with a share or an export at or below them.</summary>
+    public List<string> ServedPaths { get; } = [];
+
     /// <summary>The path at which the restore ended, because its user may not change it.</summary>
     public string? Refused { get; set; }
 
@@ -50,6 +62,7 @@ internal sealed class RestoreChanges
     {
         if (KeepsPermissions || latest is null || latest.Inode.Type != past.Inode.Type || past.HasPermissionsOf(latest)) return;
         if (Permissions++ < PathsMax) PermissionPaths.Add(place.Path);
+        if (Reversions.Count < PathsMax) Reversions.Add((latest.Permissions, past.Permissions));
     }
 }
 

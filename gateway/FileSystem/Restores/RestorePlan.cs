@@ -18,7 +18,7 @@ internal sealed class RestorePlan
     public RestorePlan(RestoreScope scope, SidMap sids)
     {
         var keeps = scope.Job.KeepsPermissions;
-        Changes = new RestoreChanges { KeepsPermissions = keeps };
+        Changes = new RestoreChanges { KeepsPermissions = keeps, Sids = sids };
         (_scope, _files, _kept) = (scope, new FilePlan(scope, Changes), keeps ? new PresentPermissions(scope, sids) : null);
     }
 
@@ -153,7 +153,7 @@ internal sealed class RestorePlan
     private IEnumerable<RestoreStep> MakeDirectory(RestorePlace place, ulong source, InodeVersion past)
     {
         Changes.Add(RestoreChange.Added, place);
-        Changes.ComparePermissions(place, past, _scope.FindLatest(source));
+        Changes.ComparePermissions(place, past, _scope.FindLatest(place, source, past));
         Growth?.Add(place, _scope.Historical, source, past.Inode);
         var inode = new RestoredInode(_scope.CanReturn(source) ? source : 0)
         {

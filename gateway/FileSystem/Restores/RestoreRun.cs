@@ -22,7 +22,7 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
         step =>
         {
             var place = (step as RestoreStep.Link)?.Place ?? (step as RestoreStep.Unlink)?.Place;
-            var isRefused = !job.IsByRoot && place is not null && tree.Names.Roots.Reserves(place.Name, () => place.Path);
+            var isRefused = !job.IsByRoot && place is not null && IsServed(place);
             return ValueTask.FromResult(isRefused ? FileStatus.NotPermitted : FileStatus.Ok);
         },
         cancellation);
@@ -51,11 +51,15 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
                 return FileStatus.SharingViolation;
             }
 
+            if (step is RestoreStep.Unlink { Present.IsDirectory: true } gone && IsServed(gone.Place))
+                Changes.ServedPaths.Add(gone.Place.Path);
             if (await take(step) is var status and not FileStatus.Ok) return status;
         }
 
         return plan.Outcome;
     }
+
+    private bool IsServed(RestorePlace place) => tree.Names.Roots.Reserves(place.Name, () => place.Path);
 
     // By hand, a user could not replace or remove a file whose open does not share that.
     private async ValueTask<RestorePlace?> FindOpenAsync(RestoreStep step, CancellationToken cancellation)

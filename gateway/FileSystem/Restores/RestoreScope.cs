@@ -84,6 +84,13 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
             ?? (NameRows.TryGetPlace(past, source, out var directory, out _) ? latest.FindHolder(directory, place.Name) : null);
     }
 
+    /// <summary>For a free name: its last holder, if that had other permissions than are restored. Else the inode itself.</summary>
+    public InodeVersion? FindLatest(RestorePlace place, ulong source, InodeVersion then) =>
+        FindLastHolder(place, source) is { } holder && holder != source && FindLatest(holder) is { } last
+        && last.Inode.Type == then.Inode.Type && !then.HasPermissionsOf(last)
+            ? last
+            : FindLatest(source);
+
     public bool HasContentOf(PresentInode present, ulong source, InodeVersion then)
     {
         using var rows = store.OpenSnapshot();

@@ -367,6 +367,36 @@ public sealed class LastingPermissionsTests : OfficeFixture
     }
 
     [Test]
+    public async Task A_dry_run_names_who_gains_and_loses_by_earlier_permissions([Values] bool isReplacedAndDeleted)
+    {
+        var share = $"Told{isReplacedAndDeleted}";
+        await RunAsync($"share add {share} --write sales,dora --read carl");
+        await PutAsync($"/{share}/f");
+        await RunAsync($"snapshot add {share}");
+        if (isReplacedAndDeleted)
+        {
+            await RunAsync($"file remove /{share}/f");
+            await PutAsync($"/{share}/f");
+        }
+
+        await RunAsync($"permission set /{share}/f --write ann,carl --replace");
+        if (isReplacedAndDeleted) await RunAsync($"file remove /{share}/f");
+
+        Assert.That(await RunAsync($"restore /{share} --at {share} --dry-run"), Does.Contain("More access for: dora, sales.\nLess access for: carl.\n"));
+    }
+
+    [Test]
+    public async Task A_dry_run_names_the_directory_of_a_share_that_it_removes()
+    {
+        await PutAsync("/Yard/");
+        await RunAsync("snapshot add yard");
+        await PutAsync("/Yard/Shed/", "/Yard/Other/");
+        await RunAsync("share add Shed --directory Yard/Shed");
+
+        Assert.That(await RunAsync("restore /Yard --at yard --dry-run"), Does.Contain("/Yard/Shed is removed or moved").And.Not.Contain("Other is"));
+    }
+
+    [Test]
     public async Task A_user_does_not_restore_over_a_file_that_is_open()
     {
         await RunAsync("share add Busy --write sales");

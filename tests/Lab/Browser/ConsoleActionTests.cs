@@ -89,10 +89,13 @@ public sealed class ConsoleActionTests : ConsoleFixture
         Assert.That(smb.ReadAll("lost.txt", 100), Is.EqualTo("lost"u8.ToArray()));
 
         smb.WriteAll("later.txt", "later"u8);
+        await Nasgate.ShellAsync("nasgate share add Annex --write everyone && nasgate permission set /lost.txt --write user:7777 --replace --yes");
         var card = Console.Page.Locator("body");
         Assert.That(await Console.TryAsync(card, "Restore volume"), Does.Contain("ype files to confirm"));
         await ConsolePage.PressAsync(card, "Restore volume");
         await Expect(Console.Dialog).ToContainTextAsync("removed /later.txt");
+        await Expect(Console.Dialog).ToContainTextAsync("/Annex is removed or moved");
+        await Expect(Console.Dialog).ToContainTextAsync("Less access for: user:7777.");
         await Console.InspectAsync("Restore");
         await Console.Dialog.GetByLabel("Confirm name").FillAsync("files");
         await ConsolePage.PressAsync(Console.Dialog, "Restore");
@@ -102,6 +105,7 @@ public sealed class ConsoleActionTests : ConsoleFixture
         await ConsolePage.PressAsync(Console.Dialog, "Restore");
         await ConsolePage.PressAsync(Console.Dialog, "Close");
         Assert.That(smb.ReadAll("later.txt", 100), Is.EqualTo("later"u8.ToArray()));
+        await Nasgate.ShellAsync("nasgate share remove Annex");
 
         await Console.Page.GetByLabel("Timeline").PressAsync("Home");
         await SeeAsync("Earlier versions", "plan.txt", "new");

@@ -61,11 +61,13 @@ internal static class RestoreRoutes
     {
         var (changes, mask) = (done.Changes, new PathMask(call));
         var paths = changes.Paths.Select(one => new RestoredPath(one.Kind, mask.Apply(call["volume"], one.Path))).Distinct();
+        var (gainers, losers) = call.Operations.Restores.NameAffected(changes);
         return new RestoreDifference(
             DateTimeOffset.FromUnixTimeSeconds(done.Second), done.Replaces, changes.CountOf(RestoreChange.Added),
             changes.CountOf(RestoreChange.Changed), changes.CountOf(RestoreChange.Removed), changes.SplitFiles, [.. paths],
             changes.CountOf(RestoreChange.Moved), changes.Permissions,
-            [.. changes.PermissionPaths.Select(path => mask.Apply(call["volume"], path)).Distinct()], changes.Skipped);
+            [.. changes.PermissionPaths.Select(path => mask.Apply(call["volume"], path)).Distinct()], changes.Skipped, gainers, losers,
+            changes.ServedPaths);
     }
 }
 
@@ -88,8 +90,12 @@ internal sealed record Restored(long Files, DateTimeOffset At, DateTimeOffset Un
 /// <param name="Permissions">Files and directories that get an earlier owner, group, mode or ACL.</param>
 /// <param name="PermissionPaths">The first hundred of those.</param>
 /// <param name="Skipped">Names that are left as they are, because of files without history.</param>
+/// <param name="Gainers">Users and groups who get more from the earlier permissions of some path.</param>
+/// <param name="Losers">Those who get less.</param>
+/// <param name="ServedPaths">Directories that are removed or moved, with a share or an export at or below them.</param>
 internal sealed record RestoreDifference(
     DateTimeOffset At, bool Replaces, long Added, long Changed, long Removed, long SplitFiles, IReadOnlyList<RestoredPath> Paths,
-    long Moved = 0, long Permissions = 0, IReadOnlyList<string>? PermissionPaths = null, long Skipped = 0);
+    long Moved = 0, long Permissions = 0, IReadOnlyList<string>? PermissionPaths = null, long Skipped = 0,
+    IReadOnlyList<string>? Gainers = null, IReadOnlyList<string>? Losers = null, IReadOnlyList<string>? ServedPaths = null);
 
 internal sealed record RestoredPath(RestoreChange Change, string Path);

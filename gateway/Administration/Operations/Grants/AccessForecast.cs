@@ -30,17 +30,11 @@ internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees 
 
     private IEnumerable<AccessShift> ListShifts(GrantList before, GrantList after)
     {
-        var known = users.DistinctBy(user => user.Uid).ToDictionary(user => user.Uid);
-        foreach (var trustee in before.Entries.Concat(after.Entries).Select(entry => entry.Trustee).Distinct())
+        foreach (var (trustee, from, to) in new ListComparison(users).Compare(before, after))
         {
-            var (from, to) = (LevelOf(before), LevelOf(after));
             var isNamed = job.Grants.Any(grant =>
                 grant.Trustee == trustee && (to < from || grant.Level is not null || job.Source is not null));
-            if (from != to) yield return new AccessShift(trustees.NameOf(trustee), from, to, isNamed);
-
-            AccessLevel LevelOf(GrantList list) => trustee.Kind == TrusteeKind.User && known.TryGetValue(trustee.Id, out var user)
-                ? list.LevelOf(user)
-                : Grant.LevelOf(list.Find(trustee) ?? list.Find(Trustee.Everyone) ?? 0);
+            yield return new AccessShift(trustees.NameOf(trustee), from, to, isNamed);
         }
     }
 
