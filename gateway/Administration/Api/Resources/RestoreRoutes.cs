@@ -61,7 +61,7 @@ internal static class RestoreRoutes
     {
         var (changes, mask) = (done.Changes, new PathMask(call));
         var paths = changes.Paths.Select(one => new RestoredPath(one.Kind, mask.Apply(call["volume"], one.Path))).Distinct();
-        var (gainers, losers) = call.Operations.Restores.NameAffected(changes);
+        var (gainers, losers) = call.Operations.Permissions.NameAffected(changes);
         return new RestoreDifference(
             DateTimeOffset.FromUnixTimeSeconds(done.Second), done.Replaces, changes.CountOf(RestoreChange.Added),
             changes.CountOf(RestoreChange.Changed), changes.CountOf(RestoreChange.Removed), changes.SplitFiles, [.. paths],

@@ -3,6 +3,8 @@ using Gateway.Administration.Operations.History;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Restores;
+using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
@@ -49,6 +51,20 @@ internal sealed class PermissionOperations(GatewayParts gateway)
         var (forecast, goesOn) = (new AccessForecast(tree, job, Trustees.Recall(gateway), [.. Users]), BeginSurvey());
         var preview = await Task.Run(() => forecast.Run(goesOn, cancellation), cancellation);
         return job.Replaces ? preview with { Shares = [.. SharesAt(volume, job.Path).Select(share => share.Name)] } : preview;
+    }
+
+    /// <summary>Who gets more from the permissions that a restore brings back, and who gets less.</summary>
+    public (List<string> Gainers, List<string> Losers) NameAffected(RestoreChanges changes)
+    {
+        if (changes is not { Permissions: > 0, Sids: { } sids }) return ([], []);
+
+        var lists = new ListComparison(Users);
+        var byGain = changes.Reversions.SelectMany(one => lists.Compare(one.Before, one.After, sids))
+            .ToLookup(shift => shift.To > shift.From, shift => shift.Trustee);
+        return (Name(byGain[true]), Name(byGain[false]));
+
+        List<string> Name(IEnumerable<Trustee> trustees) =>
+            [.. trustees.Distinct().Select(Trustees.Recall(gateway).NameOf).Order(StringComparer.OrdinalIgnoreCase)];
     }
 
     /// <summary>The result says for how long a search of a tree may go on.</summary>

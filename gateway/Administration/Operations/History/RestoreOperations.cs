@@ -1,8 +1,6 @@
 using System.Text;
-using Gateway.Administration.Operations.Grants;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Restores;
-using Gateway.FileSystem.Security;
 using Gateway.Hosting;
 using Gateway.Hosting.Monitoring;
 using Gateway.Replication.Owner;
@@ -39,20 +37,6 @@ internal sealed class RestoreOperations(GatewayParts gateway)
         // Not "not found", which would suggest that nothing was changed.
         var partial = done.Status is FileStatus.Stale or FileStatus.NoEntry ? ErrorCode.Conflict : FileErrors.CodeOf(done.Status);
         throw done.Undo == 0 ? Explain(done, order, status) : new OperationException(partial, InterruptedRestores.DescribeEnd(done));
-    }
-
-    /// <summary>Who gets more from the earlier permissions of some path, and who gets less.</summary>
-    public (List<string> Gainers, List<string> Losers) NameAffected(RestoreChanges changes)
-    {
-        if (changes is not { Permissions: > 0, Sids: { } sids }) return ([], []);
-
-        var lists = new ListComparison(gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller()));
-        var byGain = changes.Reversions.SelectMany(one => lists.Compare(one.Before, one.After, sids))
-            .ToLookup(shift => shift.To > shift.From, shift => shift.Trustee);
-        return (Name(byGain[true]), Name(byGain[false]));
-
-        List<string> Name(IEnumerable<Trustee> trustees) =>
-            [.. trustees.Distinct().Select(Trustees.Recall(gateway).NameOf).Order(StringComparer.OrdinalIgnoreCase)];
     }
 
     private static bool IsBelow(string path, string top) => PathNames.Of(path) is [.. var above, _] && above.StartsWith(PathNames.Of(top));
