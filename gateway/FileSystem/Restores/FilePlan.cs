@@ -30,7 +30,7 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
         }
 
         changes.Files++;
-        changes.ComparePermissions(place, past, present?.Version ?? scope.FindLatest(place, source, past));
+        changes.ComparePermissions(place, past, present?.Version ?? scope.FindReverted(place, source, past));
         var kept = present is not null && CanStay(present, source, past) ? present : null;
         if (present?.Number != source && MayHaveOtherLink(source, past))
         {

@@ -44,17 +44,16 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
         if (FindFormerSuccessor(place, source, past) is not { } former || former == own) return own;
         if (!former.Origin.IsOwn && (former.Origin.Follows || former.Origin != own.Origin || former.Uid != own.Uid)) return own;
 
-        // Whoever may write the directory could have made and deleted it, unseen, and must gain nothing by that.
-        if (parent is not null && AdmitsWritersOf(parent, own)) return former with { Limit = own.Limit };
+        // Whoever may write the directory could have made and deleted it, unseen. They get no more than by copying the restored inode.
+        if (parent is not null && AdmitsWritersOf(parent, own))
+            return (CanWritersReplace(parent, own) ? former : ToReadOnly(own, former, past.Inode.IsDirectory)) with { Limit = own.Limit };
 
         return past.Inode.IsDirectory ? own : Narrow(own, WithOwnersOf(own, former), ReadAndWrite);
     }
 
-    // It took the name after the restored inode, and has lost it too.
     private InodePermissions? FindFormerSuccessor(RestorePlace place, ulong source, InodeVersion past)
     {
-        if (scope.FindLastHolder(place, source) is not { } holder || holder == source) return null;
-        if (scope.FindLatest(holder) is not { } version || version.Inode.Type != past.Inode.Type) return null;
+        if (scope.FindLaterHolder(place, source, past) is not var (holder, version)) return null;
         if (past.Inode.IsDirectory && (scope.Find(source) ?? scope.Find(place)) is not null) return null;
 
         var last = version.Permissions;
@@ -63,10 +62,24 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
             : last;
     }
 
-    private bool AdmitsWritersOf(InodePermissions directory, InodePermissions inode)
+    private bool AdmitsWritersOf(InodePermissions directory, InodePermissions inode) => WritersOf(directory).All(inode.ToList(sids).Admits);
+
+    private bool CanWritersReplace(InodePermissions directory, InodePermissions inode) =>
+        ((directory.Mode | inode.Mode) & Permissions.Sticky) == 0 && WritersOf(directory).All(inode.ToList(sids).Writes);
+
+    private IEnumerable<Trustee> WritersOf(InodePermissions directory)
     {
-        var (above, list) = (directory.ToList(sids), inode.ToList(sids));
-        return above.Trustees.Where(above.Writes).All(list.Admits);
+        var list = directory.ToList(sids);
+        return list.Trustees.Where(list.Writes);
+    }
+
+    // The successor chooses the readers. Root keeps a directory that it has taken, since its owner could open it again.
+    private InodePermissions ToReadOnly(InodePermissions last, InodePermissions successor, bool isDirectory)
+    {
+        var lists = WithOwnersOf(last, successor.With(successor.ToAcls(sids))).ToAcls(sids);
+        var mode = (last.Mode & Permissions.OfOwner) | (lists.Access.Mode & ~Permissions.OfOwner & ~PosixInheritance.SharedWrite);
+        var chosen = last.With(lists with { Access = lists.Access.WithMode(mode), Origin = ListOrigin.Own });
+        return isDirectory && successor.Uid == 0 ? chosen with { Uid = 0 } : chosen;
     }
 
     /// <param name="directory">Where the inode is now, or last was.</param>

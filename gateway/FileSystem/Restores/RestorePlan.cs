@@ -153,7 +153,7 @@ internal sealed class RestorePlan
     private IEnumerable<RestoreStep> MakeDirectory(RestorePlace place, ulong source, InodeVersion past)
     {
         Changes.Add(RestoreChange.Added, place);
-        Changes.ComparePermissions(place, past, _scope.FindLatest(place, source, past));
+        Changes.ComparePermissions(place, past, _scope.FindReverted(place, source, past));
         Growth?.Add(place, _scope.Historical, source, past.Inode);
         var inode = new RestoredInode(_scope.CanReturn(source) ? source : 0)
         {

@@ -75,21 +75,27 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
             : 0;
     }
 
-    /// <summary>The inode that has a name or had it last: in the present directory, or else in that of the restored time.</summary>
-    public ulong? FindLastHolder(RestorePlace place, ulong source)
+    /// <summary>
+    /// Another inode of the same type that has the name or had it last: in the present directory, or else in that of the restored time.
+    /// </summary>
+    public (ulong Number, InodeVersion Version)? FindLaterHolder(RestorePlace place, ulong source, InodeVersion then)
     {
+        if (job.IsCopy) return null;
+
         using var rows = store.OpenSnapshot();
         var latest = new LatestRows(rows, null);
-        return (place.Directory.IsNew ? null : latest.FindHolder(place.Directory.Number, place.Name))
+        var found = (place.Directory.IsNew ? null : latest.FindHolder(place.Directory.Number, place.Name))
             ?? (NameRows.TryGetPlace(past, source, out var directory, out _) ? latest.FindHolder(directory, place.Name) : null);
+        return found is { } holder && holder != source && InodeVersion.Read(latest, holder) is { } last
+            && last.Inode.Type == then.Inode.Type
+            ? (holder, last)
+            : null;
     }
 
-    /// <summary>For a free name: its last holder, if that had other permissions than are restored. Else the inode itself.</summary>
-    public InodeVersion? FindLatest(RestorePlace place, ulong source, InodeVersion then) =>
-        FindLastHolder(place, source) is { } holder && holder != source && FindLatest(holder) is { } last
-        && last.Inode.Type == then.Inode.Type && !then.HasPermissionsOf(last)
-            ? last
-            : FindLatest(source);
+    /// <summary>The permissions that a restore to a free name takes back: those of its last holder, or else of the inode itself.</summary>
+    public InodeVersion? FindReverted(RestorePlace place, ulong source, InodeVersion then) => job.KeepsPermissions ? null
+        : FindLaterHolder(place, source, then) is var (_, last) && !then.HasPermissionsOf(last) ? last
+        : FindLatest(source);
 
     public bool HasContentOf(PresentInode present, ulong source, InodeVersion then)
     {

@@ -123,7 +123,7 @@ public sealed class LastingPermissionsTests : OfficeFixture
     [Test]
     public async Task The_files_of_a_private_folder_stay_closed_in_a_new_one_of_its_name([Values("administrator", "ann")] string who, [Values] bool isRenamed)
     {
-        var share = $"Anew{who}{isRenamed}";
+        var share = $"New{who}{isRenamed}";
         string[] files = [@"Payroll\f", @"Payroll\again", @"Payroll\May\f", @"Payroll\June\f", @"Open\f"];
         await RunAsync($"share add {share} --write sales");
         await PutAsync($"/{share}/Open/", $"/{share}/Payroll/", $"/{share}/Payroll/May/", $"/{share}/Payroll/June/");
@@ -201,19 +201,44 @@ public sealed class LastingPermissionsTests : OfficeFixture
     }
 
     [Test]
-    public async Task An_operator_does_not_open_a_file_that_was_saved_anew_and_moved_to_a_private_folder()
+    public async Task An_operator_does_not_open_a_file_that_was_replaced_and_moved_to_a_private_folder()
     {
-        await RunAsync("share add Anew --write sales");
-        await PutAsync("/Anew/f", "/Anew/Payroll/");
-        await RunAsync("permission set /Anew/Payroll --write ann --replace --recursive");
-        await RunAsync("snapshot add anew");
-        await RunAsync("file remove /Anew/f");
-        await PutAsync("/Anew/f");
-        await RunAsync("file move /Anew/f /Anew/Payroll/f");
+        await RunAsync("share add Replaced --write sales");
+        await PutAsync("/Replaced/f", "/Replaced/Payroll/");
+        await RunAsync("permission set /Replaced/Payroll --write ann --replace --recursive");
+        await RunAsync("snapshot add replaced");
+        await RunAsync("file remove /Replaced/f");
+        await PutAsync("/Replaced/f");
+        await RunAsync("file move /Replaced/f /Replaced/Payroll/f");
 
-        await AskAsync("POST volumes/files/restore", new { path = "/Anew/f", at = "anew" }, await AddPersonAsync("opanew", "operator"));
+        await AskAsync("POST volumes/files/restore", new { path = "/Replaced/f", at = "replaced" }, await AddPersonAsync("opreplaced", "operator"));
 
-        Assert.That(Try("Anew", "f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
+        Assert.That(Try("Replaced", "f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
+    }
+
+    [TestCase("D/f", "D/f", "644")]
+    [TestCase("D/f", "D", "1777")]
+    [TestCase("D", "D", "755")]
+    [TestCase("D", "D", "1777")]
+    public async Task Nobody_gets_to_replace_a_file_by_making_and_deleting_a_name(string taken, string guarded, string mode)
+    {
+        var share = $"Guarded{taken.Length}{mode}";
+        await RunAsync($"share add {share} --write sales,dora");
+        using var nfs = Mount();
+        var folder = nfs.MkDir(nfs.Lookup(nfs.Root, share).Handle, "D", 0b111_111_111).Handle!.Value;
+        var file = nfs.Create(folder, "f").Handle!.Value;
+        nfs.SetAttributes(file, new Nfs3SetAttributes { Mode = 0b110_110_000, Size = 1 });
+        nfs.SetAttributes(guarded == "D" ? folder : file, new Nfs3SetAttributes { Mode = Convert.ToUInt32(mode, 8) & ~7u });
+        await RunAsync($"snapshot add {share}");
+        await RunAsync($"file remove /{share}/{taken} --recursive");
+        await PutAsync(taken == "D" ? $"/{share}/D/" : $"/{share}/D/f");
+        await RunAsync($"permission set /{share}/{taken} --write ann,dora --replace --owner dora");
+        await RunAsync($"file remove /{share}/{taken} --recursive");
+
+        await RunAsync($"restore /{share}/{taken} --at {share} --keep-permissions");
+
+        Assert.That(await RunAsync($"permission show /{share}/{taken}"), Does.Contain("read: ann, dora").And.Not.Match("(?i)owner.*dora"));
+        Assert.That(Try(share, @"D\f", "bob"), Is.EqualTo("bob none"));
     }
 
     [TestCase("operator", false, "ann,dora")]

@@ -60,14 +60,16 @@ internal static class RestoreRoutes
     private static RestoreDifference Describe(ApiCall call, RestoreResult done)
     {
         var (changes, mask) = (done.Changes, new PathMask(call));
-        var paths = changes.Paths.Select(one => new RestoredPath(one.Kind, mask.Apply(call["volume"], one.Path))).Distinct();
+        var paths = changes.Paths.Select(one => new RestoredPath(one.Kind, Mask(one.Path))).Distinct();
         var (gainers, losers) = call.Operations.Permissions.NameAffected(changes);
         return new RestoreDifference(
             DateTimeOffset.FromUnixTimeSeconds(done.Second), done.Replaces, changes.CountOf(RestoreChange.Added),
             changes.CountOf(RestoreChange.Changed), changes.CountOf(RestoreChange.Removed), changes.SplitFiles, [.. paths],
             changes.CountOf(RestoreChange.Moved), changes.Permissions,
-            [.. changes.PermissionPaths.Select(path => mask.Apply(call["volume"], path)).Distinct()], changes.Skipped, gainers, losers,
-            changes.ServedPaths);
+            [.. changes.PermissionPaths.Select(Mask).Distinct()], changes.Skipped, gainers, losers,
+            [.. changes.ServedPaths.Select(Mask)]);
+
+        string Mask(string path) => mask.Apply(call["volume"], path);
     }
 }
 
