@@ -1,5 +1,4 @@
 using System.Text;
-using Gateway.FileSystem.Tables;
 using Microsoft.Win32.SafeHandles;
 
 namespace Gateway.Cluster.Extraction;
@@ -18,8 +17,6 @@ internal sealed class DirectoryCopy(DirectoryCopy? parent, byte[] name, ulong nu
     public SafeFileHandle Handle { get; } = handle;
 
     public int Depth { get; } = parent is null ? 0 : parent.Depth + 1;
-
-    public required IEnumerator<(byte[] Name, NameLink Link)> Entries { get; init; }
 
     /// <summary>The path of an entry in the volume, for messages.</summary>
     public string PathOf(byte[] entry)

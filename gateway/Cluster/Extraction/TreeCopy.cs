@@ -6,11 +6,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Gateway.Cluster.Extraction;
 
-/// <summary>Walks the directories of a volume and copies their entries. It does not recurse, as a volume may have any depth.</summary>
+/// <summary>Walks the directories of a volume and copies their entries.</summary>
 /// <param name="path">The names that lead to the only subtree to copy; empty for the whole volume.</param>
 internal sealed class TreeCopy(IRowReader rows, byte[][] path, FileCopy files, MetadataCopy metadata, ExtractReport report)
 {
-    private const int PageEntries = 256;
+    /// <summary>One entry at a time, so that only the directories above it are open.</summary>
+    private readonly TreeWalk<DirectoryCopy> _walk = new(pageEntries: 1);
 
     /// <exception cref="IOException">The target is full or has failed. Other errors are added to the report.</exception>
     public void Run(SafeFileHandle target, CancellationToken stop)
@@ -19,24 +20,19 @@ internal sealed class TreeCopy(IRowReader rows, byte[][] path, FileCopy files, M
         var at = Enter(null, [], InodeId.RootInode, target);
         try
         {
-            while (true)
+            while (_walk.Next(rows) is var (current, entries))
             {
                 stop.ThrowIfCancellationRequested();
-                var current = at;
-                if (current.Entries.MoveNext())
+                if (entries is [var (name, link)])
                 {
-                    var (name, link) = current.Entries.Current;
-                    Attempt(current, name, () => at = Copy(current, name, link));
+                    if (current.Depth >= path.Length || name.SequenceEqual(path[current.Depth]))
+                        Attempt(current, name, () => at = Copy(current, name, link));
                 }
                 else if (current.Parent is { } parent)
                 {
                     Attempt(parent, current.Name, () => Finish(parent, current));
                     current.Handle.Dispose();
                     at = parent;
-                }
-                else
-                {
-                    return;
                 }
             }
         }
@@ -93,8 +89,12 @@ internal sealed class TreeCopy(IRowReader rows, byte[][] path, FileCopy files, M
         return parent;
     }
 
-    private DirectoryCopy Enter(DirectoryCopy? parent, byte[] name, ulong number, SafeFileHandle handle) =>
-        new(parent, name, number, handle) { Entries = List(number, parent is null ? 0 : parent.Depth + 1).GetEnumerator() };
+    private DirectoryCopy Enter(DirectoryCopy? parent, byte[] name, ulong number, SafeFileHandle handle)
+    {
+        var directory = new DirectoryCopy(parent, name, number, handle);
+        _walk.Enter(number, directory);
+        return directory;
+    }
 
     // Last, because new entries would change the times, and the mode may forbid them.
     private void Finish(DirectoryCopy parent, DirectoryCopy directory)
@@ -105,19 +105,4 @@ internal sealed class TreeCopy(IRowReader rows, byte[][] path, FileCopy files, M
 
     private Inode InodeOf(ulong number) =>
         InodeRows.TryGet(rows, number, out var inode) ? inode : throw new InvalidDataException("its inode does not exist");
-
-    private IEnumerable<(byte[] Name, NameLink Link)> List(ulong directory, int depth)
-    {
-        if (depth < path.Length)
-        {
-            if (InodeRows.TryGetLink(rows, directory, path[depth], out var link)) yield return (path[depth], link);
-            yield break;
-        }
-
-        for (var cookie = 0UL; InodeRows.ListEntries(rows, directory, PageEntries, cookie) is [.., var last] page;)
-        {
-            foreach (var entry in page) yield return entry;
-            cookie = last.Link.Cookie + 1;
-        }
-    }
 }

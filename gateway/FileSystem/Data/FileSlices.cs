@@ -87,29 +87,23 @@ public sealed class FileSlices
     private static IEnumerable<(ulong Inode, string? Path)> Walk(
         IRowView rows, ulong top, string? path, CancellationToken cancellation)
     {
-        var pending = new Stack<(ulong Inode, string? Path)>([(top, path)]);
-        while (pending.TryPop(out var next))
+        var walk = new TreeWalk<string?>();
+        walk.Enter(top, path);
+        foreach (var found in WithStreams(rows, top, path)) yield return found;
+        while (walk.Next(rows) is var (directory, entries))
         {
             cancellation.ThrowIfCancellationRequested();
-            yield return next;
-            PushEntries(rows, next, pending);
-            foreach (var stream in StreamRows.List(rows, next.Inode))
-                pending.Push((stream.Inode, Below(next.Path, ':', stream.Name)));
+            foreach (var (name, link) in entries)
+            {
+                var below = Below(directory, '/', name);
+                foreach (var found in WithStreams(rows, link.Inode, below)) yield return found;
+                if (link.Type == InodeType.Directory) walk.Enter(link.Inode, below);
+            }
         }
     }
 
-    private static void PushEntries(
-        IRowView rows, (ulong Inode, string? Path) directory, Stack<(ulong Inode, string? Path)> pending)
-    {
-        Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
-        using var cursor = rows.OpenCursor();
-        var more = cursor.Seek(RowKeys.Two(key, RowKeys.EntryPrefix, directory.Inode, 0));
-        for (; more && RowKeys.HasPrefix(cursor.Key, RowKeys.EntryPrefix, directory.Inode); more = cursor.MoveNext())
-        {
-            var inode = InodeRows.ReadEntry(cursor.Value, out var name).Inode;
-            pending.Push((inode, Below(directory.Path, '/', name)));
-        }
-    }
+    private static IEnumerable<(ulong Inode, string? Path)> WithStreams(IRowView rows, ulong inode, string? path) =>
+        StreamRows.List(rows, inode).Select(stream => (stream.Inode, Below(path, ':', stream.Name))).Prepend((inode, path));
 
     private static string? Below(string? path, char separator, ReadOnlySpan<byte> name) =>
         path is null ? null : $"{path}{separator}{Encoding.UTF8.GetString(name)}";

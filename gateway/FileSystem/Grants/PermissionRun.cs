@@ -29,16 +29,14 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
 
     public async Task<FileStatus> RunAsync(CancellationToken cancellation)
     {
-        var left = new Stack<(Item Directory, ulong Cookie)>();
+        var walk = new TreeWalk<Item>(Together);
         var top = new Item(job.Top, 0, job.Path, job.IsRecursive, IsPrivate: false) { FoundAs = FindTopFile() };
-        var status = await ChangeAsync([top], left, cancellation);
+        var status = await ChangeAsync([top], walk, cancellation);
         _progress = _progress with { Done = 1, Total = job.IsOfMove ? 0 : ListTree(cancellation).LongCount() };
-        while (status == FileStatus.Ok && left.TryPop(out var place))
+        while (status == FileStatus.Ok && ListNext(walk, out var count) is { } items)
         {
             cancellation.ThrowIfCancellationRequested();
-            var items = List(place.Directory, place.Cookie, out var count, out var next);
-            if (count == Together) left.Push((place.Directory, next));
-            status = await ChangeAsync(items, left, cancellation);
+            if (items.Count > 0) status = await ChangeAsync(items, walk, cancellation);
             _progress = _progress with { Done = _progress.Done + count, Total = Math.Max(_progress.Total, _progress.Done + count) };
         }
 
@@ -85,31 +83,16 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
     /// <param name="skips">Asked about each directory after it was returned. Null enters all.</param>
     public IEnumerable<ulong> ListTree(CancellationToken cancellation, Func<ulong, bool>? skips = null)
     {
-        yield return job.Top.Number;
+        if (!job.IsRecursive) return [job.Top.Number];
 
-        var left = new Stack<(ulong Directory, ulong Cookie)>([(job.Top.Number, 0)]);
-        while (job.IsRecursive && left.TryPop(out var place))
-        {
-            cancellation.ThrowIfCancellationRequested();
-            List<NameLink> links;
-            using (var rows = tree.Store.OpenSnapshot())
-            {
-                links = InodeRows.ListEntries(rows, place.Directory, Together, place.Cookie).ConvertAll(entry => entry.Link);
-                if (links.Count == Together) left.Push((place.Directory, links[^1].Cookie + 1));
-                links.RemoveAll(link => IsExcluded(rows, link));
-            }
-
-            foreach (var link in links)
-            {
-                yield return link.Inode;
-                if (link.Type == InodeType.Directory && skips?.Invoke(link.Inode) != true) left.Push((link.Inode, 0));
-            }
-        }
+        ulong claims;
+        using (var rows = tree.Store.OpenSnapshot()) claims = ClaimRows.Top(rows);
+        return TreeWalk.Below(job.Top.Number, tree.Store, null, one => !IsExcluded(one, claims) && skips?.Invoke(one) != true, cancellation)
+            .Select(entry => entry.Link.Inode).Where(one => !IsExcluded(one, claims)).Prepend(job.Top.Number);
     }
 
     // Claims are served on their own, like the directories of other shares.
-    private bool IsExcluded(IRowReader rows, in NameLink link) =>
-        _excluded.Contains(link.Inode) || (link.Type == InodeType.Directory && link.Inode == ClaimRows.Top(rows));
+    private bool IsExcluded(ulong inode, ulong claims) => inode == claims || _excluded.Contains(inode);
 
     private (ulong Directory, NameLink Link)? FindTopFile()
     {
@@ -125,11 +108,13 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
 
     private void Keep(string path, KeptReason reason) => _progress = _progress.Keep(path, reason);
 
-    private List<Item> List(Item directory, ulong cookie, out int count, out ulong next)
+    private List<Item>? ListNext(TreeWalk<Item> walk, out int count)
     {
+        count = 0;
         using var rows = tree.Store.OpenSnapshot();
-        var (entries, items) = (InodeRows.ListEntries(rows, directory.Id.Number, Together, cookie), new List<Item>());
-        (count, next) = (entries.Count, entries.Count == 0 ? 0 : entries[^1].Link.Cookie + 1);
+        if (walk.Next(rows) is not var (directory, entries)) return null;
+
+        (count, var claims, var items) = (entries.Count, ClaimRows.Top(rows), new List<Item>());
         foreach (var (name, link) in entries)
         {
             if (!InodeRows.TryGet(rows, link.Inode, out var inode)) continue;
@@ -140,7 +125,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
                 FoundAs = inode.IsDirectory ? null : (directory.Id.Number, link),
                 Losers = directory.Losers,
             };
-            if (IsExcluded(rows, link)) Keep(path, KeptReason.Share);
+            if (IsExcluded(link.Inode, claims)) Keep(path, KeptReason.Share);
             else if (inode.IsDirectory || inode.Links == 1) items.Add(item);
             else if (Meet(item, inode.Links) is { } complete) items.Add(complete);
         }
@@ -159,7 +144,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         return null;
     }
 
-    private async Task<FileStatus> ChangeAsync(List<Item> items, Stack<(Item, ulong)> left, CancellationToken cancellation)
+    private async Task<FileStatus> ChangeAsync(List<Item> items, TreeWalk<Item> walk, CancellationToken cancellation)
     {
         var status = Plan(items, out var mutations);
         if (status != FileStatus.Ok) return status;
@@ -174,7 +159,8 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
             else if (result.Status != FileStatus.Ok) return result.Status;
             else if (mutation.HasWithheld && !item.IsPrivate) Keep(item.Path, KeptReason.Private);
 
-            if (item.IsWalked && !mutation.EndsWalk) left.Push((item with { IsPrivate = mutation.IsPrivate, Losers = mutation.Losers }, 0));
+            if (item.IsWalked && !mutation.EndsWalk)
+                walk.Enter(item.Id.Number, item with { IsPrivate = mutation.IsPrivate, Losers = mutation.Losers });
         }
 
         _progress = _progress with { Changed = _progress.Changed + mutations.Count(mutation => mutation.HasChanged) };
