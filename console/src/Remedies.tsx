@@ -5,9 +5,10 @@ import { add as addDisk } from "./pages/Disks";
 import { addAlias, rotate } from "./pages/Domain";
 import { exclude } from "./pages/Exclusions";
 import { forget } from "./pages/Gateways";
+import { verify } from "./pages/Jobs";
 import { join as addSpace, lose, protect } from "./pages/Layout";
 import { invite, remove as removeMachine } from "./pages/Machines";
-import { heal, join as joinNode, verify } from "./pages/Nodes";
+import { heal, join as joinNode } from "./pages/Nodes";
 import { removeShare } from "./pages/ShareForms";
 import { enforce } from "./permissions/Enforce";
 import { link, type PageProps } from "./place";
@@ -55,6 +56,7 @@ const pages = {
   Clients: "opens",
   Machines: "machine|invite|address",
   Nodes: "status|volume|node|disk|gateway|verify|heal",
+  Jobs: "job",
   Events: "alert|event|check",
   Settings: "setting",
 };

@@ -7,6 +7,7 @@ import {
   History,
   type IconNode,
   LayoutDashboard,
+  ListChecks,
   LogOut,
   Menu,
   Monitor,
@@ -26,6 +27,7 @@ import { Clients } from "./pages/Clients";
 import { Domain } from "./pages/Domain";
 import { Events } from "./pages/Events";
 import { Files } from "./pages/Files";
+import { Jobs } from "./pages/Jobs";
 import { Machines } from "./pages/Machines";
 import { Nodes } from "./pages/Nodes";
 import { Health, Overview } from "./pages/Overview";
@@ -53,6 +55,7 @@ const pages = [
   { title: "Clients", icon: Monitor, Page: Clients, hasVolume: false },
   { title: "Machines", icon: Network, Page: Machines, hasVolume: false },
   { title: "Nodes", icon: Server, Page: Nodes, hasVolume: true },
+  { title: "Jobs", icon: ListChecks, Page: Jobs, hasVolume: true },
   { title: "Events", icon: Bell, Page: Events, hasVolume: false },
   { title: "Audit", icon: ScrollText, Page: Audit, hasVolume: false },
   { title: "Settings", icon: Cog, Page: Settings, hasVolume: false },
@@ -72,7 +75,7 @@ export function Shell() {
     main.current?.focus({ preventScroll: true });
     scrollTo(0, 0);
   }, [title]);
-  const entries = pages.filter((page) => (page.Page !== Audit || may("operator")) && (page.Page !== Account || isUser()));
+  const entries = pages.filter((page) => ((page.Page !== Audit && page.Page !== Jobs) || may("operator")) && (page.Page !== Account || isUser()));
   const remedies = (of: Advised) => cluster && volume && <Remedies of={of} here={title} cluster={cluster} volume={volume} />;
   return (
     <div class="shell">

@@ -99,20 +99,19 @@ public sealed class OwnedVolume : IAsyncDisposable
     /// Reads every copy from the disks of the nodes and compares them: all live slices and the journal, or only some slices.
     /// With all of them, it also checks that the rows can be rebuilt from the nodes.
     /// </summary>
-    public Task<VerifyResult> VerifyAsync(IEnumerable<SliceRef>? only, CancellationToken cancellation)
+    public Task<VerifyResult> VerifyAsync(IEnumerable<SliceRef>? only, CancellationToken cancellation) =>
+        VerifyAsync(only, null, new VerifyProgress(), cancellation);
+
+    /// <summary>The same, from the position of the progress on.</summary>
+    /// <param name="rows">Are verified with some slices. The nodes have them in the newest checkpoint and in the journal after it.</param>
+    public Task<VerifyResult> VerifyAsync(
+        IEnumerable<SliceRef>? only, RowSelection? rows, VerifyProgress progress, CancellationToken cancellation)
     {
-        var copies = _work.VerifyAsync(only, null, _owner.CommitIndex, cancellation);
+        var copies = _work.VerifyAsync(only, rows, _owner.CommitIndex, progress, cancellation);
         return only is null
             ? new RebuildVerify(_site.ControlRecord, _site.Peers, _recovered.Store, _site.Time).RunAfterAsync(copies, cancellation)
             : copies;
     }
-
-    /// <summary>
-    /// Verifies some slices and some rows. The nodes have copies of rows in the newest checkpoint and in the journal after it.
-    /// </summary>
-    public Task<VerifyResult> VerifyAsync(
-        IEnumerable<SliceRef> slices, RowSelection rows, CancellationToken cancellation) =>
-        _work.VerifyAsync(slices, rows, _owner.CommitIndex, cancellation);
 
     /// <summary>The copies that are known to be missing or damaged.</summary>
     public IReadOnlyList<OwedCopy> Owed => _work.Owed.List();

@@ -10,6 +10,7 @@ import { Badge, Card } from "../ui/parts";
 import { Table } from "../ui/Table";
 import { Disks } from "./Disks";
 import { Gateways } from "./Gateways";
+import { verify } from "./Jobs";
 import { Layout, protect } from "./Layout";
 import { Protections } from "./Protections";
 import { Volumes } from "./Volumes";
@@ -66,24 +67,6 @@ const cancel = (volume: string) =>
     verb: "Abort",
     command: () => command("node cancel", [], { volume }),
     run: () => change(volume, { cancels: true }),
-  });
-
-export const verify = (volume: string) =>
-  action({
-    title: `Verify ${volume}`,
-    intro: "Reads every replica of every file and recounts quota usage. This can take hours.",
-    verb: "Verify",
-    command: () => command("verify"),
-    async run() {
-      const report = await ask<Api["VerifyReport"]>(url`POST volumes/${volume}/verify`);
-      return (
-        <Table
-          of={{ value: report.differences }}
-          empty={`All replicas match (${size(report.bytesRead)} read).`}
-          columns={{ Node: (one) => one.node, Object: (one) => one.what, Problem: (one) => one.problem }}
-        />
-      );
-    },
   });
 
 export const heal = (volume: string) =>

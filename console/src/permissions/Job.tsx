@@ -34,7 +34,7 @@ export function Job({ volume, begun }: { volume: string; begun: Report }) {
     if (last.state !== "running") return last;
 
     const { items } = await ask<Api["PermissionJobList"]>(url`GET volumes/${volume}/permissions/jobs`, undefined, signal);
-    const lost = { ...last, state: "failed", problem: "the volume has moved, and the result is lost; repeat the change" } as const;
+    const lost = { ...last, state: "failed", problem: "the volume has moved; the page Jobs shows how the change ended" } as const;
     return items.find((one) => one.id === begun.id) ?? lost;
   });
   return (

@@ -31,6 +31,14 @@ internal sealed class ApiCall(HttpContext http, ApiIdentity identity, ApiParts a
     /// <summary>For the audit record: the object of the request, if it is named only in the body.</summary>
     public string? Subject { get; set; }
 
+    /// <summary>The text by which the client will look for the job of this request; null for none.</summary>
+    public string? JobTag => http.Request.Headers[Route.JobTagHeader].ToString() switch
+    {
+        "" => null,
+        { Length: >= 16 and <= 64 } tag => tag,
+        _ => throw ApiException.Invalid($"{Route.JobTagHeader} must have 16 to 64 characters"),
+    };
+
     /// <summary>The path below the prefix, and the query, both escaped.</summary>
     public string Target => http.Request.Path.ToUriComponent()[Route.Prefix.Length..] + http.Request.QueryString;
 

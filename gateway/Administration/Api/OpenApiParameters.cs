@@ -23,6 +23,7 @@ internal static class OpenApiParameters
         ["force"] = ("boolean", null, "Proceed even if clients use the volume or its owner is unreachable."),
         ["host"] = ("string", null, "The name or address by which clients reach the gateway."),
         ["id"] = ("string", null, "The id from the list: `id` of a client or an open, `holder` of a lock."),
+        ["job"] = ("integer", "int64", "The `id` of a job."),
         ["kind"] = ("string", null, "directory, user or group."),
         ["limit"] = ("integer", "int32", "The maximum number of items."),
         ["machines"] = ("boolean", null, "Add the list of the machines, for which all gateways are asked."),

@@ -11,6 +11,9 @@ internal sealed record Route(string Form, Role Role, string Command, string Summ
 {
     public const string Prefix = "/api/v1/";
 
+    /// <summary>A header, because an earlier version refuses parameters and fields that it does not know.</summary>
+    public const string JobTagHeader = "Nasgate-Job-Tag";
+
     public string Method { get; } = Form.Split(' ')[0];
 
     public string Path { get; } = Form.Split(' ', '?')[1];

@@ -20,6 +20,6 @@ internal static class Routes
         .. GroupRoutes.All, .. ShareRoutes.All, .. ExportRoutes.All, .. VolumeRoutes.All, .. UpkeepRoutes.All, .. HistoryRoutes.All,
         .. QuotaRoutes.All, .. FileRoutes.All, .. ClientRoutes.All, .. AuditRoutes.All, .. SettingRoutes.All,
         .. InvitationRoutes.All, .. AddressRoutes.All, .. PermissionRoutes.All, .. DiscoveryRoutes.All,
-        .. ClaimRoutes.All, .. ClaimAccessRoutes.All,
+        .. ClaimRoutes.All, .. ClaimAccessRoutes.All, .. JobRoutes.All,
     ];
 }

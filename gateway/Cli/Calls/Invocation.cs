@@ -43,9 +43,9 @@ internal sealed class Invocation(Verbs verbs, ParseResult parse, CancellationTok
     /// <summary>A command for the user to paste, which reaches the same gateway as this one.</summary>
     public string FormatCommand(string words) => $"nasgate {words}{Access.FormatOptions(parse)}";
 
-    /// <summary>The same, for the volume of this command.</summary>
-    public string FormatVolumeCommand(string words) =>
-        FormatCommand(Volume == GatewayOptions.FirstVolume ? words : $"{words} --volume {Volume}");
+    /// <summary>The same, for the volume of this command or another one.</summary>
+    public string FormatVolumeCommand(string words, string? volume = null) =>
+        FormatCommand((volume ??= Volume) == GatewayOptions.FirstVolume ? words : $"{words} --volume {volume}");
 
     public Task<T> AskAsync<T>(FormattableString operation, object? body = null) => Api.AskAsync<T>(operation, body, stop);
 

@@ -44,13 +44,14 @@ internal static class Reports
         if (await TryGetStatusAsync(run) is not { } status)
             return await UnversionedClient.VerifyAsync(await FindPortAsync(run), path, run.Stop);
 
-        var reports = await AskEachAsync<VerifyReport>(run, status, path, (volume, inner) => $"POST volumes/{volume}/verify?path={inner}");
+        var reports = await AskEachAsync(run, status, path, (volume, inner) =>
+            new JobWait(run, volume).AskAsync($"POST volumes/{volume}/verify?path={inner}", null, job => job.Verify));
         return reports is [var only] ? only : VerifyReport.Sum(reports);
     }
 
     public static async Task<HealReport> HealAsync(Invocation run, string? path, bool now) => await TryGetStatusAsync(run) is { } status
-        ? HealReport.Sum(
-            await AskEachAsync<HealReport>(run, status, path, (volume, inner) => $"POST volumes/{volume}/heal?path={inner}&now={now}"))
+        ? HealReport.Sum(await AskEachAsync(run, status, path, (volume, inner) =>
+            run.AskAsync<HealReport>($"POST volumes/{volume}/heal?path={inner}&now={now}")))
         : await UnversionedClient.HealAsync(await FindPortAsync(run), path, now, run.Stop);
 
     private static Task<int> FindPortAsync(Invocation run) => run.Access.FindPortAsync(run.Parse, run.Stop);
@@ -74,7 +75,7 @@ internal static class Reports
 
     // The API takes one volume at a time.
     private static async Task<List<T>> AskEachAsync<T>(
-        Invocation run, StatusReport status, string? path, Func<string, string?, FormattableString> operation)
+        Invocation run, StatusReport status, string? path, Func<string, string?, Task<T>> ask)
     {
         var all = status.Volumes.Select(volume => volume.Name).ToList();
         if (path is not null)
@@ -83,7 +84,7 @@ internal static class Reports
             var inner = "/" + string.Join('/', VolumePath.Of(path, volume).Select(Encoding.UTF8.GetString));
             try
             {
-                return [await run.AskAsync<T>(operation(volume, inner))];
+                return [await ask(volume, inner)];
             }
             catch (OperationException error) when (error.Code == ErrorCode.NotFound && run.IsLocal)
             {
@@ -99,7 +100,7 @@ internal static class Reports
             await Console.Error.WriteLineAsync($"nasgate: left out, as other gateways own them: {string.Join(", ", all.Except(asked))}");
 
         var reports = new List<T>();
-        foreach (var volume in asked) reports.Add(await run.AskAsync<T>(operation(volume, null)));
+        foreach (var volume in asked) reports.Add(await ask(volume, null));
         return reports;
     }
 }

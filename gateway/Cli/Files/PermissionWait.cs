@@ -8,32 +8,17 @@ namespace Gateway.Cli.Files;
 /// <summary>Follows a change of permissions to its end, also across a failover.</summary>
 internal static class PermissionWait
 {
-    private const int FailuresMax = 60;
-
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
-
     /// <summary>Sets <see cref="Invocation.HasFailed"/> if the job fails.</summary>
     public static async Task<PermissionJobReport> FollowAsync(Invocation run, string volume, PermissionJobReport job)
     {
         if (job.State == PermissionJobState.Running)
-            await Console.Error.WriteLineAsync("The change goes on if you interrupt this; nasgate permission list shows it.");
-        for (var failures = 0; job.State == PermissionJobState.Running;)
+            await Console.Error.WriteLineAsync("The change goes on if you interrupt this; nasgate job list shows the time left.");
+        while (job.State == PermissionJobState.Running)
         {
             await Console.Error.WriteLineAsync(PlainText.Of($"{job.Path}: {PermissionText.Progress(job)}"));
-            await Task.Delay(Period, TimeProvider.System, run.Stop);
-            PermissionJobList all;
-            try
-            {
-                all = await run.AskAsync<PermissionJobList>($"GET volumes/{volume}/permissions/jobs");
-            }
-            catch (Exception error) when (Failure.IsOfCall(error) && ++failures < FailuresMax)
-            {
-                continue;
-            }
-
+            var all = await JobWait.PollAsync<PermissionJobList>(run, $"GET volumes/{volume}/permissions/jobs");
             job = all.Items.FirstOrDefault(one => one.Id == job.Id)
-                ?? throw new OperationException(
-                    ErrorCode.Unavailable, "the volume has moved, and the result is lost", "repeat the command");
+                ?? throw new OperationException(ErrorCode.Unavailable, "the volume has moved; nasgate job list shows how the change ended");
         }
 
         run.HasFailed |= job.State == PermissionJobState.Failed;

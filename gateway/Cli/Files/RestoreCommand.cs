@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Globalization;
 using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
+using Gateway.FileSystem.Jobs;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;
@@ -79,7 +81,9 @@ internal sealed class RestoreCommand(Verbs verbs)
     private static async Task RestoreAsync(Invocation run, Restore restore)
     {
         var (path, began) = (restore.Path, TimeProvider.System.GetTimestamp());
-        var done = await run.AskAsync<Restored>($"POST volumes/{run.Volume}/restore", restore);
+        RestoreJobReport? resumed = null;
+        var done = await new JobWait(run, run.Volume).AskAsync($"POST volumes/{run.Volume}/restore", restore, job =>
+            job.State == JobState.Done && (resumed = job.Restore) is { } one ? new Restored(one.Files, one.At, job.Undo!.Value) : null);
         var seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
         if (done is { Files: 0, Difference: { Skipped: > 0, Added: 0, Changed: 0, Removed: 0, Moved: 0 } none })
         {
@@ -92,10 +96,8 @@ internal sealed class RestoreCommand(Verbs verbs)
         if (restore.To is null)
         {
             if (done.Difference is { } difference) lines.AddRange(Summarize(difference, "Files and directories"));
-            var undo = done.Difference is { Replaces: false }
-                ? $"file remove {ShellWord.Quote(path)} --recursive"
-                : $"restore {ShellWord.Quote(path)} --at {PointInTimeText.Format(done.Undo.ToUnixTimeSeconds())}";
-            if (restore.KeepPermissions && done.Difference is not { Replaces: false }) undo += " --keep-permissions";
+            var replaces = (done.Difference?.Replaces ?? resumed?.Replaces) != false;
+            var undo = JobText.UndoRestore(path, done.Undo, replaces, restore.KeepPermissions);
             lines.Add("An undo also takes back all later changes there.");
             lines.Add($"Undo: {run.FormatVolumeCommand(undo)}");
         }

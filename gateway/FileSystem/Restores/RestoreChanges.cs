@@ -14,6 +14,9 @@ internal sealed class RestoreChanges
     /// <summary>All files and links of the restored version, changed or not. Directories do not count.</summary>
     public long Files { get; set; }
 
+    /// <summary>The names of the restored version that were compared, and those that were removed.</summary>
+    public long Visited { get; set; }
+
     /// <summary>Files that no longer share their content with a hard link outside the restored path.</summary>
     public long SplitFiles { get; set; }
 

@@ -43,6 +43,9 @@ internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulon
     /// <summary>Null if the restore may exceed quotas. It counts only before the restore begins.</summary>
     public RestoreGrowth? Growth { get; init; }
 
+    /// <summary>Once it has begun: it fills the directory of a new claim, so there is nothing to undo.</summary>
+    public bool Fills => IsCopy && Undo == 0;
+
     public byte[] Name => Encoding.UTF8.GetBytes(Path[(Path.LastIndexOf('/') + 1)..]);
 
     public static RestoreJob? Find(IRowReader rows)

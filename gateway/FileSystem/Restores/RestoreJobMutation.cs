@@ -10,9 +10,6 @@ internal sealed class RestoreJobMutation(RestoreJob? job) : Mutation
     /// <summary>The job as it was written. Null if the target path of a copy exists by now.</summary>
     public RestoreJob? Begun { get; private set; }
 
-    /// <summary>The target of the copy may exist.</summary>
-    public bool Fills { get; init; }
-
     public override bool FreesSpace => job is null;
 
     public override void Execute(MutationContext context)
@@ -22,7 +19,7 @@ internal sealed class RestoreJobMutation(RestoreJob? job) : Mutation
             context.Delete(RowKeys.RestoreJob);
             if (context.TryGet(RowKeys.RestoreKeeps, out _)) context.Delete(RowKeys.RestoreKeeps);
         }
-        else if (!job.IsCopy || Fills || !InodeRows.TryGetLink(context, job.Directory, job.Name, out _))
+        else if (!job.IsCopy || job.Fills || !InodeRows.TryGetLink(context, job.Directory, job.Name, out _))
         {
             Begun = job with { FirstNew = InodeRows.GetCounters(context).NextInode };
             context.Put(RowKeys.RestoreJob, Begun.ToRow());

@@ -68,6 +68,7 @@ internal sealed class RestorePlan
 
     private IEnumerable<RestoreStep> Entry(RestorePlace place, ulong source, PresentInode? present)
     {
+        Changes.Visited++;
         var past = _scope.ReadHistory(source);
         if (_scope.Exclusions.Lacks(source, past) || present is not null && Blocks(present, source, past))
         {
@@ -233,6 +234,7 @@ internal sealed class RestorePlan
         }
 
         if (!parks) Growth?.Subtract(present, isKept: false);
+        Changes.Visited++;
         _files.NoteUnlinked(present, isReplaced: false);
         yield return new Unlink(place, present, parks);
     }

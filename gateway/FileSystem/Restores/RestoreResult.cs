@@ -1,3 +1,6 @@
+using System.Text.Json;
+using Gateway.FileSystem.Jobs;
+
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>What a restore did, or would do.</summary>
@@ -29,12 +32,23 @@ internal sealed record RestoreResult(FileStatus Status)
     public RestoreChanges Changes { get; init; } = new();
 }
 
+/// <summary>What the record of a job keeps about a restore. The names of the properties are stored.</summary>
+internal sealed record RestoreSummary(long Second, bool Replaces, bool KeepsPermissions, long Files = 0)
+{
+    public static RestoreSummary Of(JobRecord job) => JsonSerializer.Deserialize<RestoreSummary>(job.Detail!, JsonSerializerOptions.Web)!;
+
+    public string ToJson() => JsonSerializer.Serialize(this, JsonSerializerOptions.Web);
+}
+
 /// <summary>A request to restore a path.</summary>
 /// <param name="Path">From the root of the volume, with slashes.</param>
 /// <param name="Second">The time to go back to; null for <paramref name="Snapshot"/>.</param>
 /// <param name="To">The target path of a copy; null to restore in place.</param>
 internal sealed record RestoreOrder(string Path, long? Second, string? Snapshot = null, string? To = null)
 {
+    /// <inheritdoc cref="JobRecord.Tag"/>
+    public string? Tag { get; init; }
+
     /// <summary>Only reports what would change.</summary>
     public bool IsDryRun { get; init; }
 

@@ -14,6 +14,10 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
     private List<RestoreStep> _batch = [];
     private RestoreScope? _scope;
     private int _bytes;
+    private long _total;
+
+    /// <summary>In names. Any thread may read it.</summary>
+    public (long Done, long Total) Progress => (Changes.Visited, _total);
 
     public RestoreChanges Changes { get; private set; } = new();
 
@@ -25,16 +29,17 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
             var isRefused = !job.IsByRoot && place is not null && IsServed(place);
             return ValueTask.FromResult(isRefused ? FileStatus.NotPermitted : FileStatus.Ok);
         },
+        counts: false,
         cancellation);
 
     public async Task<FileStatus> ApplyAsync(CancellationToken cancellation)
     {
-        var status = await ForEachStepAsync(step => TakeAsync(step, cancellation), cancellation);
+        var status = await ForEachStepAsync(step => TakeAsync(step, cancellation), counts: true, cancellation);
         if (status == FileStatus.Ok) status = await CommitAsync(cancellation);
         return status == FileStatus.Ok ? await _quotas.HandOverAsync(cancellation) : status;
     }
 
-    private async Task<FileStatus> ForEachStepAsync(Func<RestoreStep, ValueTask<FileStatus>> take, CancellationToken cancellation)
+    private async Task<FileStatus> ForEachStepAsync(Func<RestoreStep, ValueTask<FileStatus>> take, bool counts, CancellationToken cancellation)
     {
         var outcome = tree.Store.OpenHistory(job.Moment, out var opened);
         using var past = opened;
@@ -42,7 +47,7 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
         if (!InodeRows.TryGet(past, job.Source, out _)) return FileStatus.Stale;
 
         var plan = new RestorePlan(_scope = new RestoreScope(tree.Store, past, job), tree.Sids);
-        Changes = plan.Changes;
+        (Changes, _total) = (plan.Changes, counts ? _scope.CountNames(cancellation) : 0);
         foreach (var step in plan.Steps(cancellation))
         {
             if (job.Rights is not null && await FindOpenAsync(step, cancellation) is { } open)

@@ -112,6 +112,18 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
         return InodeRows.ListEntries(rows, directory, EntriesPerRead, cookie);
     });
 
+    /// <summary>About how many names the restore visits: those of the restored version, and the present ones that it lacks.</summary>
+    public long CountNames(CancellationToken cancellation)
+    {
+        ulong claims;
+        using (var rows = store.OpenSnapshot()) claims = ClaimRows.Top(rows);
+        var count = 1 + TreeWalk.Below(job.Source, store, past, one => one != claims, cancellation).LongCount();
+        if (job.IsCopy || (job.Directory == 0 ? InodeId.RootInode : Find(job.Directory, job.Name)?.Number) is not { } top) return count;
+
+        return count + TreeWalk.Below(top, store, null, one => one != claims, cancellation)
+            .LongCount(one => one.Link.Inode < job.FirstNew && !InodeRows.TryGetLink(past, one.Directory, one.Name, out _));
+    }
+
     /// <summary>True for a directory that was below the restored one then. It is moved back.</summary>
     public bool IsWanted(ulong directory) =>
         !job.IsCopy && directory != job.Source && directory != Top.Number

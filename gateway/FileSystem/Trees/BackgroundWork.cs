@@ -1,5 +1,6 @@
 using Gateway.FileSystem.Data;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Quotas;
 using Microsoft.Extensions.Logging;
 
@@ -8,7 +9,7 @@ namespace Gateway.FileSystem.Trees;
 /// <summary>
 /// The background work of a volume. It flushes buffered data and access times, frees what removed files left behind, moves small writes out
 /// of the rows into slices, counts files for quotas, takes the snapshots of the schedule, deletes old tombstones and abandoned uploads,
-/// passes lists on in moved directories, and finishes an interrupted restore, copy of a claim or change of permissions.
+/// passes lists on in moved directories, and resumes jobs and saves their progress.
 /// </summary>
 internal sealed class BackgroundWork : IAsyncDisposable
 {
@@ -34,8 +35,10 @@ internal sealed class BackgroundWork : IAsyncDisposable
                 (add("take scheduled snapshots"), SnapshotAsync),
                 (add("count files for quotas"), CountAsync),
                 (add("delete old tombstones and uploads"), SweepAsync),
-                (add("resume a restore or copy"), ResumeAsync),
-                (add("resume a change of permissions"), GrantAsync),
+                (add("resume a restore or copy"), RestoreAsync),
+                (add("resume a change of permissions"), () => ResumeAsync(JobKind.Permissions)),
+                (add("resume a verification"), () => ResumeAsync(JobKind.Verify)),
+                (add("save the progress of jobs"), () => Jobs?.SaveAsync() ?? Task.CompletedTask),
                 (add("pass lists on in moved directories"), FollowAsync),
             ]);
     }
@@ -53,20 +56,16 @@ internal sealed class BackgroundWork : IAsyncDisposable
     public UploadSweep? Uploads { private get; init; }
 
     /// <summary>Null in a historical tree.</summary>
-    public TreeRestore? Restore { private get; init; }
+    public JobRunner? Jobs { private get; init; }
 
     /// <summary>Null in a historical tree.</summary>
     public TreePermissions? Grants { private get; init; }
-
-    /// <summary>Null in a historical tree.</summary>
-    public ClaimCopies? Copies { private get; init; }
 
     /// <summary>Runs every task once.</summary>
     public async Task RunRoundAsync()
     {
         await WriteOutAsync();
-        await ResumeAsync();
-        await GrantAsync();
+        foreach (var kind in Enum.GetValues<JobKind>()) await ResumeAsync(kind);
         await FollowAsync();
         await ReclaimAsync();
         await SettleAsync();
@@ -96,13 +95,9 @@ internal sealed class BackgroundWork : IAsyncDisposable
 
     private Task SnapshotAsync() => Snapshots?.RunAsync() ?? Task.CompletedTask;
 
-    private async Task ResumeAsync()
-    {
-        if (Restore is not null) await Restore.ResumeAsync();
-        if (Copies is not null) await Copies.ResumeAsync();
-    }
+    private Task ResumeAsync(JobKind kind) => Jobs?.ResumeAsync(kind) ?? Task.CompletedTask;
 
-    private Task GrantAsync() => Grants?.ResumeAsync() ?? Task.CompletedTask;
+    private Task RestoreAsync() => Task.WhenAll(ResumeAsync(JobKind.Restore), ResumeAsync(JobKind.Copy));
 
     private Task FollowAsync() => Grants?.FollowMovesAsync() ?? Task.CompletedTask;
 

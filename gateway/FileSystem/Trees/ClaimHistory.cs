@@ -36,8 +36,8 @@ internal static class ClaimHistory
             throw OperationException.Conflict("snapshots and clones need history, which was turned off; run 'nasgate history on'");
     }
 
-    /// <summary>Makes the directory of a claim equal to that of another one in a snapshot.</summary>
-    public static async Task FillAsync(FileTree tree, string name, string source, Snapshot snapshot)
+    /// <summary>The restore that makes the directory of a claim equal to that of another one in a snapshot.</summary>
+    public static RestoreJob PlanFill(FileTree tree, string name, string source, Snapshot snapshot)
     {
         var (time, top) = (PointInTime.Of(snapshot), tree.Claims.Table.Top);
         NameLink link;
@@ -47,7 +47,6 @@ internal static class ClaimHistory
                 ClaimErrors.Require(isIncomplete ? FileStatus.Unavailable : FileStatus.Stale);
         }
 
-        var job = new RestoreJob(time.Moment, snapshot.Second, link.Inode, top, ClaimRows.PathOf(name), IsCopy: true);
-        ClaimErrors.Require(await tree.History!.Restore.FillAsync(job));
+        return new RestoreJob(time.Moment, snapshot.Second, link.Inode, top, ClaimRows.PathOf(name), IsCopy: true);
     }
 }

@@ -3,6 +3,7 @@ using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Locks;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
@@ -35,6 +36,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         Opens = opens;
         opens.Tree = this;
         Changes.Add(new NameFollower(opens));
+        Jobs = new JobRunner(store, clock);
         if (origin is null) History = new TreeHistory(store, new HistoryTrees(this, store, volume.Identity, clock, OpenHistory), clock);
         Grants = new TreePermissions(this, clock);
         Claims = new TreeClaims(this);
@@ -42,9 +44,8 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         {
             Snapshots = History is null ? null : new ScheduledSnapshots(History.Snapshots, clock),
             Losses = History?.Losses,
-            Restore = History?.Restore,
+            Jobs = History is null ? null : Jobs,
             Grants = History is null ? null : Grants,
-            Copies = History is null ? null : Claims.Copies,
             Tombstones = History is null ? null : new TombstoneSweep(store, clock),
             Uploads = History is null ? null : new UploadSweep(store, Names, clock),
         };
@@ -62,6 +63,8 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
 
     /// <summary>The history of the volume. Null in a historical tree.</summary>
     internal TreeHistory? History { get; }
+
+    internal JobRunner Jobs { get; }
 
     /// <summary>Changes of permissions by administrators.</summary>
     internal TreePermissions Grants { get; }
@@ -121,8 +124,8 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Opens.StopWaiting();
+        await Jobs.DisposeAsync();
         if (History is not null) await History.Restore.DisposeAsync();
-        await Claims.Copies.StopAsync();
         await Grants.DisposeAsync();
         await _background.DisposeAsync();
     }

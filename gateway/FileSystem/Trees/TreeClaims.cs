@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Claims;
+using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Tables;
 
 namespace Gateway.FileSystem.Trees;
@@ -12,11 +13,12 @@ internal sealed class TreeClaims(FileTree tree)
     /// <summary>Keeps a claim or snapshot from going away between a check and the mutation that depends on it.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
+    private readonly JobQueue _copies =
+        tree.Jobs.AddQueue(JobKind.Copy, rows => ClaimRows.ListCopies(rows) is [var claim, ..] ? new ClaimCopy(tree, claim) : null);
+
     public ClaimTable Table { get; } = new(tree.Store);
 
     public ClaimSnapshots Snapshots { get; } = new(tree);
-
-    public ClaimCopies Copies { get; } = new(tree);
 
     /// <summary>Completes when the claim is ready. A copy that has failed is removed, so that the next call begins again.</summary>
     /// <param name="patience">Ends the wait. A copy that has begun goes on.</param>
@@ -26,7 +28,7 @@ internal sealed class TreeClaims(FileTree tree)
         await (terms.FromSnapshot is null ? CommitAsync(add) : InTurnAsync(() => CommitAsync(add), patience));
         while (Table.Find(name).Claim is { Stage: not ClaimStage.Done })
         {
-            if (!await Copies.StepAsync().WaitAsync(patience)) ClaimErrors.Require(FileStatus.Unavailable);
+            if (!await _copies.ResumeAsync().WaitAsync(patience)) ClaimErrors.Require(FileStatus.Unavailable);
         }
 
         if (Table.Find(name).Claim is not { Failure: not null } failed) return;

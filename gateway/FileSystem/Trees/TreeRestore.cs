@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Restores;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
@@ -7,30 +8,37 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Trees;
 
 /// <summary>Restores files from history, one restore at a time (ADR 31). Thread-safe.</summary>
-[SuppressMessage("Usage", "CA2213", Justification = "None has a timer or a wait handle, and requests may outlive the tree.")]
-internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsyncDisposable
+[SuppressMessage("Usage", "CA2213", Justification = "The semaphore has no wait handle, and requests may outlive the tree.")]
+internal sealed class TreeRestore : IAsyncDisposable
 {
     /// <summary>How long snapshots wait for the changes of a user's restore.</summary>
     private static readonly TimeSpan SnapshotWait = TimeSpan.FromSeconds(5);
 
-    /// <summary>Held during a restore.</summary>
-    private readonly SemaphoreSlim _turn = new(1);
-
     /// <summary>Held while a snapshot is taken or deleted. A restore takes it after its turn, so snapshots do not queue.</summary>
     private readonly SemaphoreSlim _snapshots = new(1);
 
-    private readonly CancellationTokenSource _stopping = new();
+    private readonly HistoryTrees _trees;
+    private readonly TimeProvider _clock;
+    private readonly JobQueue _queue;
     private RestoreResult? _resumed;
     private long _lastUndo;
 
     /// <summary>The restore that has the turn, while it lets snapshots go ahead.</summary>
     private RestoreJob? _yielding;
 
-    private FileTree Tree => trees.Present;
+    public TreeRestore(HistoryTrees trees, TimeProvider clock)
+    {
+        (_trees, _clock) = (trees, clock);
+        _queue = Tree.Jobs.AddQueue(JobKind.Restore, rows => RestoreJob.Find(rows) is { Fills: false } job ? new Work(this, job) : null);
+    }
 
-    private IVolumeStore Store => trees.Store;
+    private CancellationToken Stopping => Tree.Jobs.Stopping;
 
-    private long Now => clock.GetUtcNow().ToUnixTimeSeconds();
+    private FileTree Tree => _trees.Present;
+
+    private IVolumeStore Store => _trees.Store;
+
+    private long Now => _clock.GetUtcNow().ToUnixTimeSeconds();
 
     /// <summary>
     /// With Unavailable and an undo time, the restore has begun, and this gateway or the next one finishes it. Any other failure with an
@@ -44,20 +52,22 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         return await TakeTurnAsync(() => BeginAsync(order, cancellation), new RestoreResult(FileStatus.Unavailable), cancellation);
     }
 
-    /// <summary>Copies into an existing directory that nobody uses yet. There is nothing to undo, so the job has no undo time.</summary>
-    public Task<FileStatus> FillAsync(RestoreJob job) => TakeTurnAsync(
+    /// <summary>Copies into an existing directory that nobody uses yet, as a part of another job. That job repeats it if needed.</summary>
+    /// <param name="begun">Gets the run, for its progress.</param>
+    public Task<FileStatus> FillAsync(RestoreJob job, Action<RestoreRun> begun, CancellationToken cancellation) => TakeTurnAsync(
         async () =>
         {
-            var begin = new RestoreJobMutation(job) { Fills = true };
-            var status = StoreStatus.Of(await Store.ExecuteAsync(begin));
-            return status == FileStatus.Ok ? (await FinishAsync(begin.Begun!, new RestoreResult(status))).Status : status;
+            var begin = new RestoreJobMutation(job);
+            var status = StoreStatus.Of(await Store.ExecuteAsync(begin, cancellation));
+            if (status != FileStatus.Ok) return status;
+
+            var run = new RestoreRun(Tree, Tree.Opens, begin.Begun!);
+            begun(run);
+            status = await run.ApplyAsync(cancellation);
+            return status == FileStatus.Ok ? await EndFillAsync() : status;
         },
         FileStatus.Unavailable,
-        CancellationToken.None);
-
-    /// <summary>Finishes an interrupted restore. Called by the background work.</summary>
-    public Task ResumeAsync() =>
-        _turn.CurrentCount == 0 || FindJob() is null ? Task.CompletedTask : TakeTurnAsync(() => Task.FromResult(true), false, default);
+        cancellation);
 
     /// <summary>The result of a resumed restore, returned once. Null if none has finished since the last call.</summary>
     public RestoreResult? TakeResumed() => Interlocked.Exchange(ref _resumed, null);
@@ -73,10 +83,10 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         await _snapshots.WaitAsync(patience);
         try
         {
-            _stopping.Token.ThrowIfCancellationRequested();
+            Stopping.ThrowIfCancellationRequested();
             if (_yielding is { } running ? !IsSource(deleted?.Invoke(), running) : FindJob() is null) return await ChangeAsync();
         }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+        catch (OperationCanceledException) when (Stopping.IsCancellationRequested)
         {
             return unavailable;
         }
@@ -89,7 +99,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
 
         async Task<T> ChangeAsync()
         {
-            await PassAsync(_lastUndo, _stopping.Token);
+            await PassAsync(_lastUndo, Stopping);
             return await change();
         }
     }
@@ -105,15 +115,11 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         (FileStatus.Unavailable, 0),
         cancellation);
 
-    /// <summary>A running restore stops after its current mutation, and keeps its row.</summary>
+    /// <summary>Waits for a change of the snapshots. Call after the jobs were stopped.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _stopping.CancelAsync();
-        foreach (var held in (SemaphoreSlim[])[_turn, _snapshots])
-        {
-            await held.WaitAsync();
-            held.Release();
-        }
+        await _snapshots.WaitAsync();
+        _snapshots.Release();
     }
 
     private static bool IsSource(Snapshot? snapshot, RestoreJob job) =>
@@ -125,31 +131,28 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         return RestoreJob.Find(rows);
     }
 
-    private async Task<T> TakeTurnAsync<T>(Func<Task<T>> work, T unavailable, CancellationToken cancellation)
-    {
-        await _turn.WaitAsync(cancellation);
-        await _snapshots.WaitAsync(CancellationToken.None);
-        try
+    private Task<T> TakeTurnAsync<T>(Func<Task<T>> work, T unavailable, CancellationToken cancellation) => _queue.InTurnAsync(
+        async () =>
         {
-            _stopping.Token.ThrowIfCancellationRequested();
-            if (FindJob() is { } job)
+            await _snapshots.WaitAsync(CancellationToken.None);
+            try
             {
-                var result = await FinishAsync(job, new RestoreResult(FileStatus.Ok) { Path = job.Path, Second = job.Second });
-                if (result.Status == FileStatus.Unavailable) return unavailable;
-                if (job.Undo != 0) _resumed = result;
+                return FindJob() is { Fills: true } && await EndFillAsync() != FileStatus.Ok ? unavailable : await work();
             }
+            finally
+            {
+                _snapshots.Release();
+            }
+        },
+        unavailable,
+        cancellation);
 
-            return await work();
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            return unavailable;
-        }
-        finally
-        {
-            _snapshots.Release();
-            _turn.Release();
-        }
+    private async Task<FileStatus> EndFillAsync()
+    {
+        if (await Store.ExecuteAsync(new RestoreJobMutation(null)) != StoreOutcome.Ok) return FileStatus.Unavailable;
+
+        await Tree.Mutations.EndAllUnnamedAsync();
+        return FileStatus.Ok;
     }
 
     /// <summary>A walk of the restore that has the turn. That of a user keeps snapshots waiting for the given time only.</summary>
@@ -157,7 +160,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
     {
         if (job.Rights is null) return await walk();
 
-        using var limit = new CancellationTokenSource(wait, clock);
+        using var limit = new CancellationTokenSource(wait, _clock);
         var walking = Task.Run(walk);
         await ((Task)walking).WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _yielding = job;
@@ -176,7 +179,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
     private async Task<(RestoreResult Result, RestoreJob? Job, InodeId? Replaced)> PreviewAsync(
         RestoreOrder order, CancellationToken cancellation)
     {
-        var (result, job, replaced) = await RestoreLookup.FindAsync(trees, order, clock, cancellation);
+        var (result, job, replaced) = await RestoreLookup.FindAsync(_trees, order, _clock, cancellation);
         if (job is null || (order.IsByRoot && !order.IsDryRun)) return (result, job, replaced);
 
         // Buffered writes count as changes.
@@ -189,7 +192,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
 
     private async Task<RestoreResult> BeginAsync(RestoreOrder order, CancellationToken cancellation)
     {
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _stopping.Token);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, Stopping);
         var (result, job, replaced) = await PreviewAsync(order, linked.Token);
         if (job is null) return result;
 
@@ -200,39 +203,68 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         if (flushed != FileStatus.Ok) return result with { Status = flushed };
         await PassAsync(Now, linked.Token);
 
-        var begin = new RestoreJobMutation(job with { Undo = _lastUndo = Now });
-        var status = StoreStatus.Of(await Store.ExecuteAsync(begin, CancellationToken.None));
-        if (status != FileStatus.Ok) return result with { Status = status, Undo = begin.Begun?.Undo ?? 0 };
-        return begin.Begun is { } begun ? await FinishAsync(begun, result) : result with { Status = FileStatus.Exists };
-    }
-
-    private async Task<RestoreResult> FinishAsync(RestoreJob job, RestoreResult result)
-    {
-        var (status, run) = (FileStatus.Unavailable, new RestoreRun(Tree, Tree.Opens, job));
-        if (job.Undo != 0) _lastUndo = job.Undo;
-        try
-        {
-            status = await WalkAsync(job, SnapshotWait, () => run.ApplyAsync(_stopping.Token));
-        }
-        catch (OperationCanceledException)
-        {
-            // The volume is being closed. Its next owner continues.
-        }
-
-        // A restore that has failed must not be resumed later: it would undo what users have written since.
-        if (status != FileStatus.Unavailable && await Store.ExecuteAsync(new RestoreJobMutation(null)) != StoreOutcome.Ok)
-            status = FileStatus.Unavailable;
-        if (status is not (FileStatus.Ok or FileStatus.Unavailable)) await Tree.Mutations.EndAllUnnamedAsync();
-        return result with { Status = status, Undo = job.Undo, Changes = run.Changes };
+        var work = new Work(this, job with { Undo = _lastUndo = Now }, result, order.Tag);
+        await Tree.Jobs.RunAsync(work);
+        return work.Result;
     }
 
     /// <summary>Waits until the given second has passed. Timers count whole milliseconds, so one may fire too early.</summary>
     private async Task PassAsync(long second, CancellationToken cancellation)
     {
-        for (var now = clock.GetUtcNow(); now.ToUnixTimeSeconds() == second; now = clock.GetUtcNow())
+        for (var now = _clock.GetUtcNow(); now.ToUnixTimeSeconds() == second; now = _clock.GetUtcNow())
         {
             var rest = TimeSpan.FromTicks(TimeSpan.TicksPerSecond - now.Ticks % TimeSpan.TicksPerSecond);
-            await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(rest.TotalMilliseconds)), clock, cancellation);
+            await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(rest.TotalMilliseconds)), _clock, cancellation);
+        }
+    }
+
+    /// <param name="found">Null for a restore that was read from its row.</param>
+    private sealed class Work(TreeRestore owner, RestoreJob job, RestoreResult? found = null, string? tag = null)
+        : Job(new JobRecord(JobKind.Restore, job.Undo, job.Path)
+        {
+            Tag = tag,
+            Undo = job.Undo,
+            Detail = new RestoreSummary(job.Second, found?.Replaces ?? !job.IsCopy, job.KeepsPermissions).ToJson(),
+        })
+    {
+        private readonly RestoreJobMutation _begin = new(job);
+        private RestoreRun? _run;
+
+        public RestoreResult Result { get; private set; } = found ?? new(FileStatus.Ok) { Path = job.Path, Second = job.Second };
+
+        public override bool NeedsSpace => !IsResumed;
+
+        public override (long Done, long Total) Progress => _run?.Progress ?? default;
+
+        public override string Detail => (RestoreSummary.Of(Record) with { Files = _run?.Changes.Files ?? 0 }).ToJson();
+
+        private bool IsResumed { get; } = found is null;
+
+        private RestoreJob Order { get; set; } = job;
+
+        public override bool Begin(MutationContext rows)
+        {
+            if (RestoreJob.Find(rows) is { } stored) return IsResumed && stored.Undo == Order.Undo;
+            if (!IsResumed) _begin.Execute(rows);
+            Order = _begin.Begun ?? Order;
+            return _begin.Begun is not null;
+        }
+
+        public override Task<FileStatus> RunAsync(CancellationToken cancellation)
+        {
+            (owner._lastUndo, _run) = (Order.Undo, new RestoreRun(owner.Tree, owner.Tree.Opens, Order));
+            return owner.WalkAsync(Order, SnapshotWait, () => _run.ApplyAsync(cancellation));
+        }
+
+        public override void End(MutationContext rows) => new RestoreJobMutation(null).Execute(rows);
+
+        public override async Task FinishAsync(FileStatus outcome)
+        {
+            Result = Result with { Status = outcome, Undo = Record.Id == 0 ? 0 : Order.Undo, Changes = _run?.Changes ?? Result.Changes };
+            if (_run is null || outcome == FileStatus.Unavailable) return;
+
+            if (outcome != FileStatus.Ok) await owner.Tree.Mutations.EndAllUnnamedAsync();
+            if (IsResumed) owner._resumed = Result;
         }
     }
 }

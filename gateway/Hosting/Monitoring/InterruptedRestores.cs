@@ -15,7 +15,9 @@ internal static class InterruptedRestores
 
     public static string DescribeEnd(RestoreResult done) => $"the restore of {done.Path} " + done.Status switch
     {
-        FileStatus.Unavailable => "was interrupted. It resumes when the volume is served again; see nasgate event list",
+        FileStatus.Unavailable => "was interrupted. It resumes when the volume is served again; see nasgate job list",
+        FileStatus.Cancelled => "was cancelled partway. To finish it, run it again",
+        FileStatus.SharingViolation => $"stopped partway, because {done.Changes.Refused} is in use",
         FileStatus.NoSpace => "stopped partway, because the nodes are full. Free some space and run it again",
         FileStatus.AccessDenied => $"stopped partway, because you may no longer change {done.Changes.Refused}",
         _ => "stopped partway, because that time is no longer kept",

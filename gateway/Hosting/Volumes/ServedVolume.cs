@@ -19,7 +19,11 @@ internal sealed class ServedVolume(string volume, FileServer server, IServiceAdd
     /// </summary>
     public Task<Exception?> FirstStart => _first.Task;
 
-    public Task StartAsync(OwnedVolume owned, CancellationToken cancellation) => StartAsync(owned.Store, cancellation);
+    public async Task StartAsync(OwnedVolume owned, CancellationToken cancellation)
+    {
+        await StartAsync(owned.Store, cancellation);
+        if (server.Find(volume) is { } tree) tree.Jobs.Verifier = record => new VerifyJob(volume, owned, tree, record);
+    }
 
     // Opens the files first, so that clients get answers as soon as they find the address.
     internal async Task StartAsync(IVolumeStore store, CancellationToken cancellation)

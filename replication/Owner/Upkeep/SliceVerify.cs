@@ -30,18 +30,54 @@ internal sealed class SliceVerify(
         }
     }
 
-    public async Task CompareAllAsync(CancellationToken cancellation)
+    /// <summary>Compares the slices behind the position, and takes over what was found before it.</summary>
+    /// <param name="only">Null for all live slices.</param>
+    public async Task CompareFromAsync(IEnumerable<SliceRef>? only, VerifyProgress progress, CancellationToken cancellation)
     {
-        var batch = new SliceRef[SlicesPerRequest];
-        SliceId? last = null;
-        while (true)
+        if (progress.Position is { } start) TakeOver(start);
+
+        var (last, chosen, total) = (progress.Position?.Last, only?.OrderBy(slice => slice.Id).ToList(), 0L);
+        foreach (var slice in chosen ?? ListLive(null, cancellation))
         {
+            total += slice.Length;
+            if (IsDone(slice)) progress.Done = total;
+        }
+
+        progress.Total = total;
+        foreach (var batch in (chosen?.SkipWhile(IsDone) ?? ListLive(last, cancellation)).Chunk(SlicesPerRequest))
+        {
+            await CompareAsync(batch, cancellation);
+
+            // Requests that were cancelled look like nodes that do not answer.
+            cancellation.ThrowIfCancellationRequested();
+            progress.Done += batch.Sum(slice => (long)slice.Length);
+            if (Unreadable.Found.Count <= VerifyPosition.UnreadableMax)
+                progress.Position = new(batch[^1].Id, Checked, Spilled, BytesRead, differences.Found, [.. Unreadable.Found]);
+        }
+
+        bool IsDone(SliceRef slice) => slice.Id <= last;
+    }
+
+    private void TakeOver(VerifyPosition start)
+    {
+        (Checked, Spilled, _bytes) = (start.Checked, start.Spilled, start.BytesRead);
+        foreach (var found in start.Differences) differences.Note(found.Node, found.What, found.Problem);
+        Unreadable.Add(start.Unreadable);
+    }
+
+    private IEnumerable<SliceRef> ListLive(SliceId? last, CancellationToken cancellation)
+    {
+        for (var batch = new SliceRef[SlicesPerRequest]; ;)
+        {
+            cancellation.ThrowIfCancellationRequested();
+
             // Opens a new snapshot for each batch. A single one would keep old pages in use until everything has been read.
             int count;
             using (var snapshot = store.OpenSnapshot()) count = SystemRows.ReadLiveSlices(snapshot, last, batch);
-            if (count == 0) return;
+            if (count == 0) yield break;
+
             last = batch[count - 1].Id;
-            foreach (var piece in SliceCopies.Pieces(batch[..count])) await ComparePieceAsync(piece, cancellation);
+            foreach (var slice in batch.Take(count)) yield return slice;
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed class UnreadableSlices(VolumePeers peers, IVolumeStore store)
 
     public IReadOnlySet<SliceId> Found => _found;
 
+    /// <summary>Those of an earlier run.</summary>
+    public void Add(IEnumerable<SliceId> found) => _found.UnionWith(found);
+
     /// <summary>Notes a slice, unless it is spilled, or was deleted or moved since these nodes were asked.</summary>
     public void Note(SliceNodes asked, SliceRef slice)
     {

@@ -54,27 +54,23 @@ internal sealed class Verify(
     /// <param name="rows">Rows to check in addition to these slices.</param>
     /// <param name="commitIndex">The last journal entry to compare.</param>
     public async Task<VerifyResult> RunAsync(
-        IEnumerable<SliceRef>? only, RowSelection? rows, ulong commitIndex, CancellationToken cancellation)
+        IEnumerable<SliceRef>? only, RowSelection? rows, ulong commitIndex, VerifyProgress progress, CancellationToken cancellation)
     {
         var entries = 0L;
         var differences = new Differences();
         var slices = new SliceVerify(volume, peers, owed, store, differences, time);
         await WaitForLinksAsync(cancellation);
         foreach (var peer in peers.Voters.Where(peer => !peer.IsUp)) differences.NoteUnreachable(peer);
-        if (only is not null)
+        await slices.CompareFromAsync(only, progress, cancellation);
+        if (only is null)
         {
-            await slices.CompareAsync(only, cancellation);
-            if (rows is not null)
-            {
-                entries = await new RowVerify(volume.Volume, peers, store, differences, time)
-                    .RunAsync(rows, commitIndex, found => slices.CompareAsync(found, cancellation), cancellation);
-            }
-        }
-        else
-        {
-            await slices.CompareAllAsync(cancellation);
             entries = await new JournalVerify(volume.Volume, [.. peers.Voters], null, differences, time)
                 .RunAsync(0, null, commitIndex, cancellation);
+        }
+        else if (rows is not null)
+        {
+            entries = await new RowVerify(volume.Volume, peers, store, differences, time)
+                .RunAsync(rows, commitIndex, found => slices.CompareAsync(found, cancellation), cancellation);
         }
 
         return new VerifyResult

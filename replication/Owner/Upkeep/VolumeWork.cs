@@ -124,8 +124,8 @@ internal sealed class VolumeWork : IAsyncDisposable
     }
 
     public Task<VerifyResult> VerifyAsync(
-        IEnumerable<SliceRef>? only, RowSelection? rows, ulong commitIndex, CancellationToken cancellation) =>
-        new Verify(_recovered.Identity, _peers, _recovered.Owed, _store, _time).RunAsync(only, rows, commitIndex, cancellation);
+        IEnumerable<SliceRef>? only, RowSelection? rows, ulong commitIndex, VerifyProgress progress, CancellationToken cancellation) =>
+        new Verify(_recovered.Identity, _peers, _recovered.Owed, _store, _time).RunAsync(only, rows, commitIndex, progress, cancellation);
 
     public async ValueTask DisposeAsync()
     {

@@ -10,7 +10,7 @@ namespace Gateway.Lab.Browser;
 public sealed class ConsoleScreenTests : ConsoleFixture
 {
     private static readonly string[] Screens =
-        ["Audit", "Files", "Snapshots", "Shares", "Users", "Domain", "Quotas", "Clients", "Machines", "Nodes", "Events", "Settings", "Overview"];
+        ["Audit", "Files", "Snapshots", "Shares", "Users", "Domain", "Quotas", "Clients", "Machines", "Nodes", "Jobs", "Events", "Settings", "Overview"];
 
     private SmbTarget _viewer = null!;
     private SmbSession _session = null!;

@@ -16,7 +16,7 @@ internal static class PersonalRoutes
         .. OfEnrolment, "PUT account/password", "POST account/second-factor/removal", "GET account/folders",
         "GET volumes/{volume}/files", "GET volumes/{volume}/content", "POST volumes/{volume}/tickets", "GET volumes/{volume}/deleted",
         "POST volumes/{volume}/restore", "POST volumes/{volume}/restore/preview", "GET volumes/{volume}/entries",
-        "GET volumes/{volume}/usage", "POST volumes/{volume}/selections", "GET volumes/{volume}/archive",
+        "GET volumes/{volume}/usage", "POST volumes/{volume}/selections", "GET volumes/{volume}/archive", "GET volumes/{volume}/jobs",
     ];
 
     public static bool Includes(Route route) => All.Contains($"{route.Method} {route.Path}");

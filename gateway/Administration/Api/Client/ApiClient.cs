@@ -8,6 +8,9 @@ namespace Gateway.Administration.Api.Client;
 /// <param name="distrust">Ends the message about a failed TLS handshake.</param>
 internal sealed class ApiClient(HttpClient http, string address, Func<string?> token, string place, string distrust) : IDisposable
 {
+    /// <summary>Is sent with each request while it is set.</summary>
+    public string? JobTag { get; set; }
+
     /// <summary>True if a call has failed because nothing listens there.</summary>
     public static bool IsAbsence(StartException error) =>
         error.InnerException is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
@@ -29,6 +32,7 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
     public async Task<HttpResponseMessage> OpenAsync(FormattableString operation, object? body, CancellationToken stop)
     {
         using var request = ApiRequest.Create(address, token(), operation, body);
+        if (JobTag is not null) request.Headers.Add(Route.JobTagHeader, JobTag);
         try
         {
             var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);

@@ -1,3 +1,4 @@
+using Gateway.Cluster.Reports;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Trees;
 using Gateway.Identity.Users;
@@ -29,6 +30,15 @@ internal sealed class PathMask(ApiCall call)
 
         var tree = call.Gateway.Server.Find(volume);
         return Cut(path, tree is null ? 0 : VisibleNames.Count(tree, [.. PathNames.Split(path)], FileVisit.CallerOf(call)));
+    }
+
+    /// <summary>The differences that name paths belong to no node.</summary>
+    public VerifyReport Apply(VerifyReport report)
+    {
+        var differences = report.Differences.Select(one => !ShowsAll && one.Node.Length == 0 && one.Problem.Contains('/')
+            ? one with { Problem = "a file or directory is unreadable or counted incorrectly; only administrators see its path" }
+            : one);
+        return report with { Differences = [.. differences] };
     }
 
     /// <summary>For any volume.</summary>

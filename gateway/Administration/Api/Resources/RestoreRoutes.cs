@@ -38,6 +38,7 @@ internal static class RestoreRoutes
 
         var order = new RestoreOrder(restore.Path, SecondOf(call, restore.At), restore.At, restore.To)
         {
+            Tag = call.JobTag,
             IsDryRun = isDryRun,
             IsByRoot = isAdministrator,
             KeepsPermissions = restore.KeepPermissions,

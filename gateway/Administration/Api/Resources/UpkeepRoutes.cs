@@ -32,16 +32,9 @@ internal static class UpkeepRoutes
 
     private static async Task<VerifyReport> VerifyAsync(ApiCall call)
     {
-        var (volume, mask) = (VolumeRoutes.Find(call).Name, new PathMask(call));
-        var report = (call["path"].Length == 0
-            ? await call.Operations.Verify.RunForVolumeAsync(volume, call.Aborted)
-            : await call.Operations.Verify.RunAsync(await FindPathAsync(call), call.Aborted)) ?? throw NothingAt(call);
-
-        // The recount of the quotas names paths, and belongs to no node.
-        var differences = report.Differences.Select(one => !mask.ShowsAll && one.Node.Length == 0 && one.Problem.Contains('/')
-            ? one with { Problem = "a file or directory is counted incorrectly; only administrators see its path" }
-            : one);
-        return report with { Differences = [.. differences] };
+        var (volume, path) = (VolumeRoutes.Find(call).Name, call["path"].Length == 0 ? null : await FindPathAsync(call));
+        var report = await call.Operations.Verify.RunJobAsync(volume, path, call.JobTag, call.Aborted);
+        return new PathMask(call).Apply(report ?? throw NothingAt(call));
     }
 
     private static async Task<HealReport> HealAsync(ApiCall call)

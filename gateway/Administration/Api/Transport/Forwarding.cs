@@ -6,7 +6,7 @@ namespace Gateway.Administration.Api.Transport;
 /// <summary>Streams a request to another gateway, and its response back, without buffering either.</summary>
 internal static class Forwarding
 {
-    private static readonly string[] RequestHeaders = ["Range", "If-Range"];
+    private static readonly string[] RequestHeaders = ["Range", "If-Range", Route.JobTagHeader];
 
     /// <summary>In addition to the content headers.</summary>
     private static readonly string[] ResponseHeaders = ["Accept-Ranges", "ETag", "Retry-After"];

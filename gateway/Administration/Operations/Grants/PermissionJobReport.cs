@@ -20,6 +20,7 @@ internal sealed record PermissionJobReport(
             null => (PermissionJobState.Running, null),
             FileStatus.Ok => (PermissionJobState.Done, null),
             FileStatus.Unavailable when job.IsRecursive => (PermissionJobState.Running, "the volume is unavailable"),
+            FileStatus.Cancelled => (PermissionJobState.Failed, "the change was cancelled partway"),
             FileStatus.NoEntry => (PermissionJobState.Failed, $"{job.Path} did not exist at that time, or the history no longer has it"),
             var status => (PermissionJobState.Failed, FileErrors.Of(status.Value, job.Path).Message),
         };

@@ -1,4 +1,5 @@
 using Gateway.Cluster.Reports;
+using Gateway.FileSystem;
 using Gateway.FileSystem.Data;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting.Serving;
@@ -6,6 +7,7 @@ using Gateway.Hosting.Volumes;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Slices;
+using Gateway.Settings;
 
 namespace Gateway.Administration.Operations.Volumes;
 
@@ -31,7 +33,14 @@ internal sealed class HealOperations(GatewayVolumes volumes, FileServer server)
             return reports.Count > 0 ? HealReport.Sum(reports) : throw OtherOwner.Of(volumes.Statuses);
         }
 
-        if (await OwnedPath.FindAsync(volumes, server, path, cancellation) is not var (volume, owned, files, names, collected)) return null;
+        var volume = VolumePath.VolumeOf(path, name => volumes.Find(name) is not null) ?? GatewayOptions.FirstVolume;
+        if (server.Find(volume) is not { } files || volumes.Find(volume)?.Owned is not { } owned)
+            throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);
+
+        // Buffered data belongs to the file too.
+        await files.FlushAsync();
+        var names = VolumePath.Of(path, volume);
+        if (files.Slices.Collect(names, cancellation) is not { Status: FileStatus.Ok } collected) return null;
 
         var only = collected.Slices.Select(slice => slice.Id).ToHashSet();
         return await RunAsync(volume, owned, files, names, only, now, cancellation);

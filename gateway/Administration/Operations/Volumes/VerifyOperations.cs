@@ -1,71 +1,72 @@
+using System.Security.Cryptography;
+using System.Text;
 using Gateway.Cluster.Reports;
-using Gateway.FileSystem.History;
+using Gateway.FileSystem;
+using Gateway.FileSystem.Jobs;
+using Gateway.FileSystem.Trees;
 using Gateway.Hosting.Serving;
 using Gateway.Hosting.Volumes;
-using Gateway.Replication.Owner.Upkeep;
+using Gateway.Replication.Owner;
+using Gateway.Settings;
 
 namespace Gateway.Administration.Operations.Volumes;
 
-/// <summary>Compares the replicas of files and volumes, and finds the files that cannot be read.</summary>
+/// <summary>Verifies the volumes that this gateway owns. A result is null if the path does not exist.</summary>
 internal sealed class VerifyOperations(GatewayVolumes volumes, FileServer server)
 {
-    /// <param name="path">A file or directory; null for all volumes that this gateway owns.</param>
-    /// <returns>Null if the path does not exist.</returns>
-    /// <exception cref="OperationException">Another gateway owns the volume.</exception>
+    /// <summary>For a caller without credentials, who may store nothing. It ends with its request.</summary>
+    /// <param name="path">A file or directory; null for all volumes.</param>
     public async Task<VerifyReport?> RunAsync(string? path, CancellationToken cancellation)
     {
-        if (path is not null) return await RunForPathAsync(path, cancellation);
+        if (path is not null)
+        {
+            var volume = VolumePath.VolumeOf(path, name => volumes.Find(name) is not null) ?? GatewayOptions.FirstVolume;
+            return await RunWithoutRecordAsync(Plan(volume, path, null).Job, cancellation);
+        }
 
         var reports = new List<VerifyReport>();
         foreach (var (volume, lifecycle) in volumes.Lifecycles)
         {
-            if (lifecycle.Owned is not null) reports.Add(await RunForVolumeAsync(volume, cancellation));
+            if (lifecycle.Owned is not null) reports.Add((await RunWithoutRecordAsync(Plan(volume, null, null).Job, cancellation))!);
         }
 
         return reports.Count > 0 ? VerifyReport.Sum(reports) : throw OtherOwner.Of(volumes.Statuses);
     }
 
-    /// <exception cref="OperationException">Another gateway owns the volume.</exception>
-    public async Task<VerifyReport> RunForVolumeAsync(string volume, CancellationToken cancellation)
+    /// <summary>Runs a job, which goes on if the caller does not wait for its end.</summary>
+    /// <param name="path">Null for the whole volume.</param>
+    /// <param name="tag">See <see cref="JobRecord.Tag"/>.</param>
+    public async Task<VerifyReport?> RunJobAsync(string volume, string? path, string? tag, CancellationToken cancellation)
     {
-        var owned = volumes.Find(volume)?.Owned ?? throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);
-        var result = await owned.VerifyAsync(null, cancellation);
-        if (result.HasDamagedRows) return Report(volume, result, []);
+        // A volume that takes no changes is the one that most needs to be verified.
+        var (job, owned, tree) = Plan(volume, path, tag);
+        if (owned.Status.State != "serving") return await RunWithoutRecordAsync(job, cancellation);
 
-        // Without the files, nothing can be said about their content.
-        var tree = server.Find(volume) ?? throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);
-        var report = Report(volume, result, tree.History!.FindUnreadable(result.Unreadable, null, cancellation));
-        var miscounts = tree.Quotas.Verify(cancellation).ConvertAll(problem => new DifferenceReport("", $"quotas of {volume}", problem));
-        return report with { Clean = report.Clean && miscounts.Count == 0, Differences = [.. report.Differences, .. miscounts] };
-    }
-
-    private async Task<VerifyReport?> RunForPathAsync(string path, CancellationToken cancellation)
-    {
-        if (await OwnedPath.FindAsync(volumes, server, path, cancellation) is not var (volume, owned, tree, _, collected)) return null;
-
-        var digest = collected.Content is { } content ? await tree.Slices.DigestAsync(content, cancellation) : null;
-        var result = await owned.VerifyAsync(collected.Slices, collected.Rows, cancellation);
-        var status = owned.Status;
-        var holders = status.Layout is null ? null : collected.Slices.SelectMany(slice => owned.NodesOf(slice.Id).Nodes).ToHashSet();
-        var nodes = status.Nodes.Where(node => !node.IsNonVoting || holders?.Contains(node.Node) == true);
-        return Report(volume, result, tree.History!.FindUnreadable(result.Unreadable, collected.Inodes, cancellation)) with
+        var status = await tree.Jobs.RunAsync(job).WaitAsync(cancellation);
+        return job.Report ?? status switch
         {
-            FilesChecked = collected.Inodes.Count,
-            File = collected.Content is null ? null : FileReport.Of(collected.Content, digest, result, nodes, holders is not null),
+            FileStatus.NoEntry => null,
+            FileStatus.Cancelled => throw OperationException.Conflict("the verification was cancelled"),
+            _ when tree.Jobs.Stopping.IsCancellationRequested => throw new OperationException(
+                ErrorCode.Unavailable, $"the verification of {volume} was interrupted", "nasgate job list shows whether it goes on"),
+            _ => await RunWithoutRecordAsync(Plan(volume, path, null).Job, cancellation),
         };
     }
 
-    private static VerifyReport Report(string volume, VerifyResult result, IReadOnlyList<UnreadableFile> unreadable) => new()
+    private static async Task<VerifyReport?> RunWithoutRecordAsync(VerifyJob job, CancellationToken cancellation)
     {
-        Clean = result.Clean && unreadable.Count == 0,
-        SlicesChecked = result.SlicesChecked,
-        SlicesSpilled = result.SlicesSpilled,
-        EntriesChecked = result.EntriesChecked,
-        BytesRead = result.BytesRead,
-        Differences =
-        [
-            .. UnreadableReport.Of(volume, unreadable),
-            .. result.Differences.Select(found => new DifferenceReport(found.Node, found.What, found.Problem)),
-        ],
-    };
+        await job.RunAsync(cancellation);
+        return job.Report;
+    }
+
+    private (VerifyJob Job, OwnedVolume Owned, FileTree Tree) Plan(string volume, string? path, string? tag)
+    {
+        if (server.Find(volume) is not { } tree || volumes.Find(volume)?.Owned is not { } owned)
+            throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);
+
+        var inner = path is null ? "" : "/" + string.Join('/', VolumePath.Of(path, volume).Select(Encoding.UTF8.GetString));
+        var key = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+        var record = new JobRecord(JobKind.Verify, key, inner) { Tag = tag };
+        return (new VerifyJob(volume, owned, tree, record), owned, tree);
+    }
 }

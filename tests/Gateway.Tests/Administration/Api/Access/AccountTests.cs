@@ -33,7 +33,7 @@ public sealed class AccountTests : CommandFixture
         string[] personal =
         [
             "PUT account/password", "POST account/second-factor/removal", "GET account/folders", "GET volumes/{volume}/files", "GET volumes/{volume}/content",
-            "POST volumes/{volume}/tickets", "GET volumes/{volume}/deleted", "POST volumes/{volume}/restore", "POST volumes/{volume}/restore/preview",
+            "GET volumes/{volume}/jobs", "POST volumes/{volume}/tickets", "GET volumes/{volume}/deleted", "POST volumes/{volume}/restore", "POST volumes/{volume}/restore/preview",
             "GET volumes/{volume}/entries", "GET volumes/{volume}/usage", "POST volumes/{volume}/selections", "GET volumes/{volume}/archive",
         ];
         Assert.That(await ListAnsweringAsync(token), Is.EquivalentTo(personal.Concat(OfEnrolment)));

@@ -1,14 +1,12 @@
+using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
-namespace Gateway.FileSystem.Grants;
+namespace Gateway.Tests.FileSystem.Grants;
 
-/// <summary>Writes the row of a change of permissions that begins, or deletes that of one that has ended.</summary>
-/// <param name="job">Null at the end.</param>
+/// <summary>Begins a change of permissions, or ends it with null, as a version without records of jobs does.</summary>
 internal sealed class PermissionJobMutation(PermissionJob? job) : Mutation
 {
-    public override bool FreesSpace => job is null;
-
     public override void Execute(MutationContext context)
     {
         if (job is null) context.Delete(RowKeys.PermissionJob);

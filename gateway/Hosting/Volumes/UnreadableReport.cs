@@ -1,7 +1,7 @@
 using Gateway.Cluster.Reports;
 using Gateway.FileSystem.History;
 
-namespace Gateway.Administration.Operations.Volumes;
+namespace Gateway.Hosting.Volumes;
 
 /// <summary>Words the files that cannot be read as differences of a verification.</summary>
 internal static class UnreadableReport
