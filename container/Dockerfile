@@ -14,6 +14,7 @@ COPY Directory.Build.props Directory.Packages.props global.json BannedSymbols.tx
 COPY protocol/ protocol/
 COPY replication/ replication/
 COPY gateway/ gateway/
+COPY docs/openapi.json docs/
 RUN dotnet publish gateway -c Release -o /publish -nologo
 
 FROM scratch AS prebuilt

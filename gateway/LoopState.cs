@@ -60,17 +60,19 @@ internal sealed partial class LoopState(string name, BackgroundLoops loops, ILog
 /// <summary>A background loop in the status.</summary>
 internal sealed record LoopReport
 {
-    /// <summary>Its work, such as "install certificates".</summary>
+    /// <summary>The work, such as "install certificates".</summary>
     public required string Name { get; init; }
 
+    /// <summary>When a step last succeeded. Null if none has.</summary>
     public DateTimeOffset? LastSuccess { get; init; }
 
-    /// <summary>Stays after a later success.</summary>
+    /// <summary>The last error, also after a later success. Null if there was none.</summary>
     public string? LastError { get; init; }
 
+    /// <summary>When that happened.</summary>
     public DateTimeOffset? LastErrorAt { get; init; }
 
-    /// <summary>Null if the last step has succeeded.</summary>
+    /// <summary>Since when all steps have failed. Null if the last one has succeeded.</summary>
     public DateTimeOffset? FailingSince { get; init; }
 
     /// <summary>The last error was one of the control plane, which has its own alerts.</summary>

@@ -33,7 +33,7 @@ internal sealed record SmbOptions
 /// <summary>One shared directory, as configured.</summary>
 internal sealed record ShareOptions
 {
-    /// <summary>The name that clients connect to: <c>\\server\name</c>.</summary>
+    /// <summary>The name that clients connect to.</summary>
     public string Name { get; init; } = "";
 
     public string Volume { get; init; } = GatewayOptions.FirstVolume;
@@ -48,20 +48,22 @@ internal sealed record ShareOptions
     public bool GivesTheSameAs(ShareOptions other) =>
         this with { Comment = other.Comment, Hide = other.Hide } == other && Hide.SequenceEqual(other.Hide);
 
-    /// <summary>The shared directory within the volume; empty for its root.</summary>
+    /// <summary>The shared directory of the volume. Empty for its root.</summary>
     public string Directory { get; init; } = "";
 
+    /// <summary>Shown in the list of shares.</summary>
     public string Comment { get; init; } = "";
 
+    /// <summary>Clients cannot change anything.</summary>
     public bool ReadOnly { get; init; }
 
     /// <summary>Only encrypted requests are accepted.</summary>
     public bool Encrypt { get; init; }
 
-    /// <summary>A WRITE is acknowledged before it is durable, as with local disks. FLUSH makes it durable.</summary>
+    /// <summary>Writes are acknowledged before they are durable. A flush makes them durable.</summary>
     public bool WriteBack { get; init; }
 
-    /// <summary>Opens outlive the gateway if the client asks for it. Cannot be combined with <see cref="WriteBack"/>.</summary>
+    /// <summary>Open files survive a failover if the client asks for it. Not with <c>writeBack</c>.</summary>
     public bool Continuous { get; init; }
 
     /// <summary>Names that match one of these patterns are shown as hidden files.</summary>
@@ -76,21 +78,19 @@ internal sealed record ShareOptions
     /// <summary>Listings show only what the user can read.</summary>
     public bool AccessBased { get; init; }
 
-    /// <summary>
-    /// Access control lists keep the auto-inherited flag even if the client does not set the request flag with it (MS-DTYP 2.5.3.4.2).
-    /// </summary>
+    /// <summary>ACLs keep the auto-inherited flag even if the client does not request it (MS-DTYP 2.5.3.4.2).</summary>
     public bool KeepInherited { get; init; }
 
-    /// <summary>Clients that identify themselves as macOS get the extensions that the Finder asks for.</summary>
+    /// <summary>macOS clients get Apple's SMB extensions.</summary>
     public bool MacOS { get; init; } = true;
 
     /// <summary>macOS can set permission bits. It then applies its umask to everything that it creates.</summary>
     public bool MacModes { get; init; }
 
-    /// <summary>Users pass through directories whatever their Windows access control lists say, as on Windows.</summary>
+    /// <summary>Users pass through directories regardless of their Windows ACLs, as on Windows.</summary>
     public bool BypassTraverse { get; init; }
 
-    /// <summary>macOS can offer the share for Time Machine backups.</summary>
+    /// <summary>macOS can use the share for Time Machine backups.</summary>
     public bool TimeMachine { get; init; } = true;
 
     /// <summary>Clients without a password may read, as far as the permissions of the files allow.</summary>
@@ -99,7 +99,10 @@ internal sealed record ShareOptions
     /// <summary>They may also write.</summary>
     public bool GuestWrite { get; init; }
 
-    /// <summary>Clients without a password may add files, and neither read nor change others.</summary>
+    /// <summary>
+    /// Clients without a password may only add files. Absent if false. Not together with guest or guestWrite; a change of guestWrite clears
+    /// it.
+    /// </summary>
     /// <remarks>Written only if it is set, because earlier versions refuse unknown fields.</remarks>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool GuestWriteOnly { get; init; }
@@ -107,6 +110,6 @@ internal sealed record ShareOptions
     /// <summary>Each user gets a private subdirectory, and sees only that.</summary>
     public bool PerUser { get; init; }
 
-    /// <summary>The limit in bytes of each user's subdirectory; 0 for none.</summary>
+    /// <summary>The limit in bytes of each user's subdirectory. 0 is no limit.</summary>
     public long UserQuota { get; init; }
 }

@@ -3,12 +3,13 @@ namespace Gateway.Replication.Owner;
 /// <summary>How this gateway became the owner of a volume, and how long each step took, in milliseconds.</summary>
 public sealed record TakeoverReport
 {
+    /// <summary>The epoch that the takeover began.</summary>
     public required ulong Epoch { get; init; }
 
     /// <summary>"firstOwner", "released" or "silent".</summary>
     public required string Cause { get; init; }
 
-    /// <summary>When the volume began to be served.</summary>
+    /// <summary>When the gateway began to serve the volume.</summary>
     public required DateTimeOffset ServedAt { get; init; }
 
     /// <summary>
@@ -17,24 +18,25 @@ public sealed record TakeoverReport
     /// </summary>
     public required long DetectMilliseconds { get; init; }
 
-    /// <summary>Claiming the epoch, by compare-and-set of the control record.</summary>
+    /// <summary>Claiming the epoch in the control plane.</summary>
     public required long RecordMilliseconds { get; init; }
 
-    /// <summary>Fencing the nodes: until a majority had promised.</summary>
+    /// <summary>Fencing a majority of the nodes.</summary>
     public required long FenceMilliseconds { get; init; }
 
-    /// <summary>Recovering the journal: fetching the entries that the rows lacked.</summary>
+    /// <summary>Fetching the missing journal entries.</summary>
     public required long FetchMilliseconds { get; init; }
 
-    /// <summary>Establishing the epoch: until its first entry was on a majority.</summary>
+    /// <summary>Committing the first entry of the epoch.</summary>
     public required long EstablishMilliseconds { get; init; }
 
-    /// <summary>Waiting for the old owner lease to end.</summary>
+    /// <summary>Waiting for the old owner's lease to expire.</summary>
     public required long LeaseMilliseconds { get; init; }
 
-    /// <summary>Until clients were answered.</summary>
+    /// <summary>Opening the volume to clients.</summary>
     public required long ServeMilliseconds { get; init; }
 
+    /// <summary>The whole takeover.</summary>
     public long TotalMilliseconds => DetectMilliseconds + RecordMilliseconds + FenceMilliseconds + FetchMilliseconds
         + EstablishMilliseconds + LeaseMilliseconds + ServeMilliseconds;
 }

@@ -5,10 +5,16 @@ using Gateway.FileSystem;
 namespace Gateway.Administration.Api;
 
 /// <summary>An error of the API (RFC 9457).</summary>
+/// <param name="Status">The HTTP status.</param>
+/// <param name="Title">The name of that status.</param>
+/// <param name="Detail">What went wrong.</param>
 /// <param name="Hint">The next step, if there is one.</param>
-/// <param name="Code">Null in the response of a gateway of an earlier version.</param>
+/// <param name="Code">
+/// The kind of error. Programs should test it instead of the status. Gateways of earlier versions do not send it.
+/// </param>
 internal sealed record Problem(int Status, string Title, string Detail, string? Hint, ErrorCode? Code = null)
 {
+    /// <summary>"otp": log in again with a one-time code. "enrolment": set up a second factor first. Absent otherwise.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LogonStep? Needs { get; init; }
 }

@@ -11,7 +11,8 @@ internal static class Routes
     public static readonly Route[] All =
     [
         new Route("GET openapi.json", Role.None, "", "Get this document") { Answer = typeof(Stream) }
-            .Does(call => Results.Text(OpenApi.Document, "application/json").ExecuteAsync(call.Http)),
+            .Does(call => Results.Stream(typeof(Routes).Assembly.GetManifestResourceStream("openapi.json")!, "application/json")
+                .ExecuteAsync(call.Http)),
         .. SessionRoutes.All, .. TokenRoutes.All, .. ClusterRoutes.All, .. EventRoutes.All, .. UserRoutes.All,
         .. AccountRoutes.All, .. DomainAccountRoutes.All,
         .. DomainRoutes.All,

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Cluster.Alerts;
 
+/// <param name="Text">What happened.</param>
 internal sealed record GatewayEvent(DateTimeOffset Time, string Gateway, Severity Severity, string Text);
 
 internal sealed record StoredEvent(DateTimeOffset Time, string Gateway, Severity Severity, string Text, NamedPath? About = null);

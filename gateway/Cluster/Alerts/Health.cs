@@ -3,9 +3,12 @@ using Gateway.Cluster.Reports;
 namespace Gateway.Cluster.Alerts;
 
 /// <summary>The state of the cluster in one sentence, with its reason or the next step.</summary>
+/// <param name="State">The overall state of the cluster.</param>
+/// <param name="Summary">The state in one sentence.</param>
+/// <param name="Reason">The cause, or the next step.</param>
 internal sealed record Health(HealthState State, string Summary, string Reason)
 {
-    /// <summary>A risk in the set-up. It does not change the state, on which scripts and load balancers act.</summary>
+    /// <summary>A risk in the set-up, such as an export that lets a network past the permissions. It does not change the state.</summary>
     public string? Warning { get; init; }
 
     /// <param name="volumes">As their owners see them.</param>

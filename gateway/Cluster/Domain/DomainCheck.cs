@@ -12,6 +12,10 @@ internal enum CheckResult
 }
 
 /// <summary>One finding about the domain. Scripts rely on the topics.</summary>
+/// <param name="Topic">library, versions, controller, clock, name, ids, keys or rotation.</param>
+/// <param name="Result">A problem prevents a join, or raises an alert afterwards.</param>
+/// <param name="Text">What was found.</param>
+/// <param name="Advice">What to do about it.</param>
 internal sealed record DomainCheck(string Topic, CheckResult Result, string Text, string? Advice = null)
 {
     public const string ControllerTopic = "controller";

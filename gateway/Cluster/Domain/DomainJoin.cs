@@ -3,6 +3,11 @@ using Gateway.Identity.Users.Domains;
 namespace Gateway.Cluster.Domain;
 
 /// <summary>Where to join, and as what.</summary>
+/// <param name="Domain">The DNS name of the domain.</param>
+/// <param name="Name">The host name that clients use. By default that of the last join, or nasgate.</param>
+/// <param name="Servers">The controllers to use instead of those in DNS.</param>
+/// <param name="Ou">Where to create the account: a distinguished name, or a path such as Servers/Storage.</param>
+/// <param name="Replace">Takes over an existing computer account, which locks out any machine that uses it.</param>
 internal sealed record JoinTarget(
     string Domain, string? Name = null, IReadOnlyList<string>? Servers = null, string? Ou = null, bool Replace = false);
 

@@ -68,9 +68,11 @@ internal sealed record DomainRole(string Name, bool IsGroup, Role Role);
 /// <param name="Id">Random, and followed by the <see cref="TokenMaker"/>.</param>
 internal sealed record TokenRecord(string Id, Role Role, DateTimeOffset Expires);
 
-/// <param name="Server">A host, with a port unless that is 587.</param>
-/// <param name="To">Addresses, separated by commas.</param>
-/// <param name="StartTls">False sends in plain text, and is only possible without a password.</param>
+/// <param name="Server">The SMTP server, with a port unless that is 587.</param>
+/// <param name="From">The sender's address.</param>
+/// <param name="To">The recipients, separated by commas.</param>
+/// <param name="User">The user name at the SMTP server.</param>
+/// <param name="StartTls">False sends mail unencrypted, which is only allowed without a password.</param>
 internal sealed record MailSettings(string Server, string From, string To, string User = "", string Password = "", bool StartTls = true)
 {
     public const int UsualPort = 587;

@@ -82,9 +82,11 @@ internal sealed class ProcessVersions(IReadOnlyList<ProcessVersion> all)
 }
 
 /// <summary>A gateway or node in the status. Scripts rely on the names.</summary>
-/// <param name="Version">Null for a version from before format 4, which publishes none.</param>
+/// <param name="Role">"gateway" or "node".</param>
+/// <param name="Name">The name of the gateway or node.</param>
+/// <param name="Version">As nasgate --version prints it. Null for a version before 0.4.</param>
 /// <param name="Format">The newest format that it is known to read.</param>
-/// <param name="Stopped">True for a gateway that is only remembered. Never for a node.</param>
+/// <param name="Stopped">True for a gateway that stopped within the last day. Always false for a node.</param>
 internal sealed record ProcessVersion(string Role, string Name, string? Version, int Format, bool Stopped = false)
 {
     public const string Gateway = "gateway";

@@ -6,17 +6,16 @@ namespace Gateway.Cluster.Reports;
 /// <summary>A certificate for links between gateways and nodes, or for the console, and when it expires.</summary>
 internal sealed record CertificateReport
 {
-    /// <summary>
-    /// "gateway": the certificate that this gateway uses now. "node": the certificate that a node used for its latest link.
-    /// </summary>
+    /// <summary>What uses the certificate, such as "gateway" or "node".</summary>
     public required string Role { get; init; }
 
     /// <summary>The name of the gateway or node.</summary>
     public required string Name { get; init; }
 
+    /// <summary>When the certificate expires.</summary>
     public required DateTimeOffset Expires { get; init; }
 
-    /// <summary>Time until it expires; negative if it has expired.</summary>
+    /// <summary>The time until it expires. Negative if it has expired.</summary>
     public required double SecondsLeft { get; init; }
 
     /// <summary>

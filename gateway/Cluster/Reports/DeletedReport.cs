@@ -1,5 +1,8 @@
 namespace Gateway.Cluster.Reports;
 
 /// <summary>A file or directory that was deleted.</summary>
+/// <param name="Name">The name that it had.</param>
+/// <param name="IsDirectory">It was a directory.</param>
+/// <param name="Size">Its last size in bytes.</param>
 /// <param name="At">When it was deleted. A restore at this time gives its last version.</param>
 internal sealed record DeletedReport(string Name, bool IsDirectory, long Size, DateTimeOffset At);

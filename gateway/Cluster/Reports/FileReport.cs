@@ -11,6 +11,7 @@ internal sealed record FileReport
     /// <summary>"file", "link" (its target counts as content) or "special" (a device, socket or pipe, which has no content).</summary>
     public required string Type { get; init; }
 
+    /// <summary>The size of the file.</summary>
     public required long Bytes { get; init; }
 
     /// <summary>
@@ -19,9 +20,10 @@ internal sealed record FileReport
     /// </summary>
     public string? Sha256 { get; init; }
 
-    /// <summary>True if all nodes that keep content have this content.</summary>
+    /// <summary>All data nodes have this content.</summary>
     public required bool Equal { get; init; }
 
+    /// <summary>The copy of each node.</summary>
     public required IReadOnlyList<FileCopyReport> Copies { get; init; }
 
     /// <param name="digest">SHA-256 of the content.</param>
@@ -48,7 +50,7 @@ internal sealed record FileReport
 /// "equal", "differs" (parts of the copy are missing, damaged or different; the differences say which), "unknown" (the node does
 /// not answer) or "witness" (it keeps only what is in the journal, and that is equal).
 /// </param>
-/// <param name="Sha256">The hash of the content on the node's disk, if all of it is there and its checksums are right.</param>
+/// <param name="Sha256">The hash of the content on this node, if it is complete and intact.</param>
 internal sealed record FileCopyReport(string Node, string State, string? Sha256)
 {
     public static FileCopyReport Of(NodeStanding node, string? sha256, VerifyResult result)

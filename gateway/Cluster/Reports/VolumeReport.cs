@@ -11,20 +11,22 @@ internal sealed record VolumeReport
     /// <summary>While clients write, a standby and a node outside the fastest majority always lack some entries.</summary>
     public const int BehindEntriesMax = 2000;
 
+    /// <summary>The name of the volume.</summary>
     public required string Name { get; init; }
 
+    /// <summary>The number of the current ownership. It grows with each takeover.</summary>
     public required ulong Epoch { get; init; }
 
-    /// <summary>"serving", "recovering", "waiting" (no quorum), "stopped"; for a standby, what it is doing.</summary>
+    /// <summary>"serving", "recovering", "waiting" (no quorum) or "stopped". For a standby, what it is doing.</summary>
     public required string State { get; init; }
 
-    /// <summary>The gateway that reports this.</summary>
+    /// <summary>The name of the gateway that reports this.</summary>
     public string Gateway { get; init; } = "";
 
-    /// <summary>"owner", "standby", "taking", "waiting" (for its next attempt), "starting" or "stopped".</summary>
+    /// <summary>This gateway's role: "owner", "standby", "taking", "waiting", "starting" or "stopped".</summary>
     public string Role { get; init; } = "owner";
 
-    /// <summary>The gateway that serves the volume; null if none is known.</summary>
+    /// <summary>The gateway that serves the volume. Null if none is known.</summary>
     public string? Owner { get; init; }
 
     /// <summary>
@@ -32,43 +34,46 @@ internal sealed record VolumeReport
     /// </summary>
     public string? Address { get; init; }
 
-    /// <summary>What clients mount at this address.</summary>
+    /// <summary>The paths that NFS clients mount.</summary>
     public IReadOnlyList<string> Exports { get; init; } = [];
 
-    /// <summary>Those of them that need Kerberos or TLS; absent if none does.</summary>
+    /// <summary>The exports that need Kerberos or TLS.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ProtectedExport>? ProtectedExports { get; init => field = value is [] ? null : value; }
 
-    /// <summary>Whether a port mapper leads clients to the owner; absent from the view of another gateway.</summary>
+    /// <summary>A port mapper leads NFS clients to the owner. Absent from the view of another gateway.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? HasPortmap { get; init; }
 
-    /// <summary>Committed entries that a standby has not applied.</summary>
+    /// <summary>Committed journal entries that a standby has not applied.</summary>
     public long BehindEntries { get; init; }
 
-    /// <summary>How long a standby has been behind; 0 when it is caught up.</summary>
+    /// <summary>How long a standby has been behind. 0 when it is caught up.</summary>
     public long BehindMilliseconds { get; init; }
 
-    /// <summary>Why clients could not use the volume at this gateway now, as a text that follows its name. Missing if they could.</summary>
+    /// <summary>Why clients could not use the volume at the gateway that reports this. Missing if they could.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Obstacle { get; init; }
 
-    /// <summary>How this gateway last became the owner; null when it never was.</summary>
+    /// <summary>How this gateway last became the owner. Null if it never was.</summary>
     public TakeoverReport? LastTakeover { get; init; }
 
-    /// <summary>What the volume waits for while no gateway serves it. Empty if one serves it, as far as is known.</summary>
+    /// <summary>What the volume is waiting for while no gateway serves it. Empty if one serves it, as far as is known.</summary>
     public string Waits { get; init; } = "";
 
-    /// <summary>Index of the last committed journal entry.</summary>
+    /// <summary>The last committed journal entry.</summary>
     public required ulong CommittedIndex { get; init; }
 
-    /// <summary>Index of the last journal entry that the rows contain.</summary>
+    /// <summary>The last journal entry that was applied to the rows.</summary>
     public required ulong AppliedIndex { get; init; }
 
+    /// <summary>The journal entry of the latest checkpoint.</summary>
     public required ulong CheckpointIndex { get; init; }
 
+    /// <summary>The remaining time of the owner's lease.</summary>
     public required double LeaseRemainingSeconds { get; init; }
 
+    /// <summary>The capacity of the volume.</summary>
     public required long TotalBytes { get; init; }
 
     public required long AvailableBytes { get; init; }
@@ -78,9 +83,10 @@ internal sealed record VolumeReport
 
     public required long OwedSlices { get; init; }
 
-    /// <summary>Slices whose bytes are in the journal, because too few data nodes have them (only in volumes with a witness).</summary>
+    /// <summary>Slices kept in the journal because too few data nodes have them. Only with a witness.</summary>
     public long SpilledSlices { get; init; }
 
+    /// <summary>The size of the spilled slices.</summary>
     public long SpilledBytes { get; init; }
 
     /// <summary>What the spilled slices wait for; empty if there are none.</summary>
@@ -91,32 +97,33 @@ internal sealed record VolumeReport
 
     public required long DamageRepaired { get; init; }
 
+    /// <summary>The nodes of the volume.</summary>
     public required IReadOnlyList<NodeReport> Nodes { get; init; }
 
-    /// <summary>The change of members that is in progress; null for none.</summary>
+    /// <summary>The membership change in progress. Null if there is none.</summary>
     public ChangeReport? Change { get; init; }
 
-    /// <summary>The volume's history; absent if it is off, or if another gateway serves the volume.</summary>
+    /// <summary>Absent if history is off, or if another gateway serves the volume.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public HistoryReport? History { get; init; }
 
-    /// <summary>Missing unless the clock went back by a minute or more within the last day.</summary>
+    /// <summary>Absent unless the clock went back by a minute or more within the last day.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ClockStepReport? ClockStep { get; init; }
 
-    /// <summary>Missing unless this gateway has found its rows damaged within the last day.</summary>
+    /// <summary>Absent unless this gateway has found its copy of the metadata damaged within the last day.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RowDamageReport? RowDamage { get; init; }
 
-    /// <summary>An administrator has closed the volume to clients. Missing otherwise.</summary>
+    /// <summary>True if an administrator has closed the volume to clients. Absent otherwise.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStopped { get; init; }
 
-    /// <inheritdoc cref="Replication.Owner.VolumeStatus.Disks"/>
+    /// <summary>The number of file systems that the nodes are on. Missing unless all have reported theirs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Disks { get; init; }
 
-    /// <summary>Missing unless the volume is spread and this gateway serves it.</summary>
+    /// <summary>How the volume is spread. Missing if it is not, or if no owner reports it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LayoutReport? Layout { get; init; }
 
@@ -125,22 +132,22 @@ internal sealed record VolumeReport
 }
 
 /// <summary>The clock of the gateway that serves a volume went back.</summary>
-/// <param name="At">When, by the clock afterwards.</param>
-/// <param name="Seconds">By how much.</param>
+/// <param name="At">When the clock went back, by the corrected clock.</param>
+/// <param name="Seconds">How far it went back.</param>
 internal sealed record ClockStepReport(DateTimeOffset At, long Seconds);
 
 /// <summary>Damage in a gateway's rows.</summary>
-/// <param name="At">When it was found.</param>
-/// <param name="IsKept">No rebuild from the nodes worked, so the former rows are used again.</param>
+/// <param name="At">When the damage was found.</param>
+/// <param name="IsKept">True if no rebuild from the nodes worked, so that the gateway's former copy is used again.</param>
 internal sealed record RowDamageReport(DateTimeOffset At, bool IsKept);
 
 /// <summary>The extent and size of a volume's history.</summary>
-/// <param name="WindowSeconds">How long it is kept, in seconds in which the volume is served.</param>
+/// <param name="WindowSeconds">How long history is kept. Only time in which the volume is served counts.</param>
 /// <param name="Since">The earliest time that can be read.</param>
-/// <param name="Bytes">Size of the content that only the window needs.</param>
-/// <param name="IsShortened">Less is kept, because the nodes were nearly full.</param>
+/// <param name="Bytes">The space that only the history uses.</param>
+/// <param name="IsShortened">History was shortened because space is low.</param>
 /// <param name="Snapshots">The number of snapshots.</param>
-/// <param name="SnapshotBytes">Size of the content that only snapshots need.</param>
+/// <param name="SnapshotBytes">The space that only snapshots use.</param>
 internal sealed record HistoryReport(
     long WindowSeconds, DateTimeOffset Since, long Bytes, bool IsShortened, int Snapshots, long SnapshotBytes);
 
@@ -150,16 +157,19 @@ internal sealed record ChangeReport
     /// <summary>"learning", "joining", "copying" or "ending".</summary>
     public required string Phase { get; init; }
 
+    /// <summary>The members after the change.</summary>
     public required IReadOnlyList<string> Members { get; init; }
 
+    /// <summary>The bytes that remain to be copied.</summary>
     public required long BytesLeft { get; init; }
 
+    /// <summary>The rate of copying.</summary>
     public required double BytesPerSecond { get; init; }
 
-    /// <summary>Null if it cannot be estimated.</summary>
+    /// <summary>The estimated time left. Null if unknown.</summary>
     public double? SecondsLeft { get; init; }
 
-    /// <summary>What the change waits for.</summary>
+    /// <summary>What the change is waiting for.</summary>
     public required string Reason { get; init; }
 }
 
@@ -169,40 +179,45 @@ internal sealed record NodeReport
     /// <summary>The address of a node of <c>nasgate up</c>.</summary>
     public const string InProcess = "in process";
 
+    /// <summary>The name of the node.</summary>
     public required string Id { get; init; }
 
+    /// <summary>Where the gateway reaches the node.</summary>
     public required string Address { get; init; }
 
-    /// <summary>"member", "witness" (keeps no content), "storage" (does not vote) or "learner" (not a member yet).</summary>
+    /// <summary>
+    /// "member", "witness" (votes, stores no content), "storage" (stores content, does not vote) or "learner" (not a member yet).
+    /// </summary>
     public string Role { get; init; } = "member";
 
     /// <summary>
-    /// "up", "down", "silent" (connected, but no answer for two seconds), "limbo", "stalled", "full" or "failed" (its disk is
-    /// broken).
+    /// "up", "down", "silent" (connected, no reply for two seconds), "limbo", "stalled", "full" or "failed" (disk error).
     /// </summary>
     public required string State { get; init; }
 
-    /// <summary>Why this gateway has no link to the node, and what to do about it; empty if it has one.</summary>
+    /// <summary>Why the gateway has no link to the node. Empty if it has one.</summary>
     public string Problem { get; init; } = "";
 
-    /// <summary>Index of the last journal entry that this node is known to have on disk.</summary>
+    /// <summary>The last journal entry that the node is known to have on disk.</summary>
     public required ulong MatchIndex { get; init; }
 
-    /// <inheritdoc cref="NodeStanding.IsBehind"/>
+    /// <summary>It must get earlier journal entries before it can acknowledge a new one. Missing otherwise.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsBehind { get; init; }
 
-    /// <inheritdoc cref="NodeStanding.IsUnchecked"/>
+    /// <summary>Its slices have not been compared since it came back, so it may lack more than it is owed. Missing otherwise.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUnchecked { get; init; }
 
+    /// <summary>The last committed journal entry that the node has.</summary>
     public required ulong CommittedIndex { get; init; }
 
     public required long OwedSlices { get; init; }
 
-    /// <summary>Bytes of slices that the node has not answered yet. Those that it refuses become owed.</summary>
+    /// <summary>Bytes of slices that were sent to the node and are not acknowledged yet. Those that it refuses become owed.</summary>
     public long PendingBytes { get; init; }
 
+    /// <summary>The time since the node last replied.</summary>
     public required double LastAnswerSeconds { get; init; }
 
     public required long AvailableBytes { get; init; }

@@ -25,6 +25,8 @@ internal sealed record PermissionProgress(PermissionJob Job)
         this with { Kept = Kept + 1, KeptPaths = KeptPaths.Count < PathsMax ? [.. KeptPaths, new KeptPath(path, reason)] : KeptPaths };
 }
 
+/// <param name="Path">From the root of the volume.</param>
+/// <param name="Reason">It has its own list ("private"), is another share, has a hard link elsewhere, or its list is full.</param>
 internal sealed record KeptPath(string Path, KeptReason Reason);
 
 internal enum KeptReason

@@ -6,25 +6,23 @@ namespace Gateway.Nfs.Exports;
 /// <summary>One exported directory, as configured.</summary>
 internal sealed record ExportOptions
 {
-    /// <summary>The path that clients mount: absolute, for example <c>/files</c>. Clients may mount directories below it too.</summary>
+    /// <summary>The path that clients mount, such as /files. Clients may mount directories below it too.</summary>
     public string Path { get; init; } = "";
 
-    /// <summary>Name of the volume.</summary>
+    /// <summary>The name of the volume.</summary>
     public string Volume { get; init; } = "";
 
-    /// <summary>The exported directory of the volume, without a leading slash; empty for the root.</summary>
+    /// <summary>The exported directory of the volume, without a leading slash. Empty for its root.</summary>
     public string Directory { get; init; } = "";
 
-    /// <summary>
-    /// The clients that may mount, and their options. The first entry that matches the address applies. All other clients are denied.
-    /// </summary>
+    /// <summary>The clients that may mount. The first entry that matches the client applies. All others are refused.</summary>
     public IReadOnlyList<ExportClientOptions> Clients { get; init; } = [];
 
-    /// <summary>The flavors that clients may use; null for <c>sys</c> alone.</summary>
+    /// <summary>The flavors that clients may use. Absent for sys alone. A change that omits it keeps it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ExportFlavor>? Security { get; init; }
 
-    /// <summary>Null for <see cref="ExportTls.Offered"/>.</summary>
+    /// <summary>Whether clients need TLS, or TLS with a certificate. Absent for offered. A change that omits it keeps it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ExportTls? Tls { get; init; }
 
@@ -69,18 +67,19 @@ internal enum Squash
 /// <summary>The clients that may use an export, and their identity mapping.</summary>
 internal sealed record ExportClientOptions
 {
-    /// <summary>
-    /// An address, a range such as <c>10.0.0.0/8</c> or <c>fd00::/8</c>, or <c>*</c> for all clients. Input may have any form that
-    /// <see cref="ExportClientText"/> reads.
-    /// </summary>
+    /// <summary>An address, a network such as 10.0.0.0/8, or * for all clients.</summary>
     public string Match { get; init; } = "";
 
+    /// <summary>These clients cannot change anything.</summary>
     public bool ReadOnly { get; init; }
 
+    /// <summary>Which users are mapped to the anonymous user.</summary>
     public Squash Squash { get; init; }
 
+    /// <summary>The uid of the anonymous user.</summary>
     public uint AnonymousUserId { get; init; } = Caller.Nobody;
 
+    /// <summary>The gid of the anonymous user.</summary>
     public uint AnonymousGroupId { get; init; } = Caller.Nobody;
 
     /// <summary>Refuses calls from ports 1024 and above, which any user of the client machine may use.</summary>

@@ -3,11 +3,12 @@ using System.Text.Json.Serialization;
 namespace Gateway.Telemetry.Audit;
 
 /// <summary>One line of the audit trail. Scripts and syslog servers rely on the names.</summary>
-/// <param name="Number">Counts the records of one gateway.</param>
+/// <param name="Number">The sequence number at this gateway.</param>
 /// <param name="By">"NFS", "SMB" or "HTTP".</param>
-/// <param name="User">A name, or a uid that no user has.</param>
+/// <param name="User">A user name, or a uid that no user has.</param>
 /// <param name="From">The address of the client.</param>
-/// <param name="Result">"ok", "denied", "quota", "full", "failed", or "unknown" if the volume was lost meanwhile.</param>
+/// <param name="Did">The action.</param>
+/// <param name="Result">"ok", "denied", "quota", "full", "failed", or "unknown" if the gateway lost the volume meanwhile.</param>
 /// <param name="To">The new path of a rename.</param>
 /// <param name="Detail">The request of an administrator, or the number of lost records.</param>
 internal sealed record AuditRecord(

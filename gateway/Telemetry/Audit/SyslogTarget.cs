@@ -2,12 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace Gateway.Telemetry.Audit;
 
-/// <param name="Server">A host, with a port unless that is 6514.</param>
-/// <param name="Authority">The PEM certificates of the trusted CAs; empty for the system's trust store.</param>
-/// <param name="Certificate">
-/// In PEM, with its chain: the certificate that gateways present to the server (RFC 5425 §4.2.1). Null for none.
-/// </param>
-/// <param name="Key">The private key of that certificate, in PEM. It is stored encrypted.</param>
+/// <param name="Server">The syslog server, with a port unless that is 6514.</param>
+/// <param name="Authority">The CA certificates that verify the server, in PEM. Empty for those of the system.</param>
+/// <param name="Certificate">The client certificate with its chain, in PEM (RFC 5425 §4.2.1).</param>
+/// <param name="Key">The private key of the client certificate, in PEM. It is stored encrypted.</param>
 internal sealed record SyslogTarget(
     string Server,
     string Authority = "",

@@ -1,8 +1,9 @@
 namespace Gateway.Telemetry.Metrics;
 
 /// <summary>The load of a second, or the mean of a minute. Waits are in milliseconds, the rest is per second.</summary>
-/// <param name="Second">Since 1970.</param>
-/// <param name="SlowWait">The 99th percentile.</param>
+/// <param name="Second">The time of the sample, in seconds since 1970.</param>
+/// <param name="TypicalWait">The typical latency of requests, in milliseconds.</param>
+/// <param name="SlowWait">The 99th percentile of the latency, in milliseconds.</param>
 internal readonly record struct LoadSample(
     long Second, float Requests, float ReadBytes, float WrittenBytes, float TypicalWait, float SlowWait);
 

@@ -40,7 +40,8 @@ internal static class ArchiveDownload
         new ArchiveScope(call["path"], names).MeasureAsync(visit, call.Gateway.Time);
 }
 
-/// <param name="Names">Paths from the directory; none for all of it.</param>
+/// <param name="Names">Paths from the directory. An empty list stands for all of it.</param>
 internal sealed record SelectedNames(IReadOnlyList<string> Names);
 
+/// <param name="Id">The value of <c>selection</c> for one archive, valid for a minute.</param>
 internal sealed record Selection(string Id);

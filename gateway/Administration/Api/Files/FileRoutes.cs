@@ -53,6 +53,9 @@ internal static class FileRoutes
     }
 }
 
+/// <param name="Code">The value of <c>ticket</c> for one download.</param>
 internal sealed record Ticket(string Code);
 
+/// <param name="From">The old path.</param>
+/// <param name="To">The new path.</param>
 internal sealed record Rename(string From, string To);

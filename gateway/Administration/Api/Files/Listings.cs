@@ -52,10 +52,15 @@ internal static class Listings
         FileEntry.Of(call, Encoding.UTF8.GetString(entry.Name), entry.Attributes, fate);
 }
 
-/// <param name="Next">The value of <c>after</c> for the next page; null at the end.</param>
+/// <param name="Next">The value of <c>after</c> for the next page. Null on the last page.</param>
 internal sealed record Listing(IReadOnlyList<FileEntry> Items, ulong? Next);
 
-/// <param name="Fate">Only in the listing of an earlier version.</param>
+/// <param name="Name">The name in the directory. With <c>below</c>, the path from it.</param>
+/// <param name="Type">The type of the file.</param>
+/// <param name="Bytes">The size.</param>
+/// <param name="Owner">A user name, or a uid that no user has. Empty if you may not enter the directory: size and time are then 0.</param>
+/// <param name="Modified">The time of the last write.</param>
+/// <param name="Fate">With <c>at</c>: what has happened to the name since then.</param>
 internal sealed record FileEntry(string Name, InodeType Type, long Bytes, string Owner, DateTimeOffset Modified, Fate? Fate)
 {
     public static FileEntry Of(ApiCall call, string name, in InodeAttributes inode, Fate? fate)

@@ -4,7 +4,9 @@ using Gateway.FileSystem.Trees;
 namespace Gateway.Administration.Api.Files;
 
 /// <summary>What a user needs to browse a volume. A mount shows the same.</summary>
-/// <param name="HistorySince">Null if history is off.</param>
+/// <param name="Folders">The shares whose directory you may list.</param>
+/// <param name="HistorySince">The earliest time that can be read. Null if history is off.</param>
+/// <param name="Snapshots">The snapshots, oldest first.</param>
 internal sealed record OwnFolders(
     string Volume, IReadOnlyList<SharedFolder> Folders, DateTimeOffset? HistorySince, IReadOnlyList<NamedTime> Snapshots)
 {
@@ -44,4 +46,6 @@ internal sealed record OwnFolders(
     }
 }
 
+/// <param name="Name">The name of the snapshot.</param>
+/// <param name="Made">When it was taken.</param>
 internal sealed record NamedTime(string Name, DateTimeOffset Made);

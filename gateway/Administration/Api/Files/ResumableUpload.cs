@@ -98,5 +98,6 @@ internal sealed class ResumableUpload
     }
 }
 
-/// <param name="Received">The offset of the next piece.</param>
+/// <param name="Received">The number of bytes that are durable, and the <c>offset</c> of the next piece.</param>
+/// <param name="IsComplete">The file has its name.</param>
 internal sealed record UploadState(long Received, bool IsComplete);

@@ -69,5 +69,6 @@ internal sealed record SharedFolders(IReadOnlyList<SharedFolder> All)
     private static ShareReach ReachOf(ShareOptions share, ApiCall call) => share.ToRules().Reach(isGuest: false, OwnName(call));
 }
 
-/// <param name="Name">That of the share.</param>
+/// <param name="Name">The name of the share.</param>
+/// <param name="ReadOnly">The share allows no changes.</param>
 internal sealed record SharedFolder(string Name, string Path, bool ReadOnly);

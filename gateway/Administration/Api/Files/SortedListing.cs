@@ -79,8 +79,9 @@ internal sealed class SortedListing
     }
 }
 
-/// <param name="Offset">How many entries come before this page.</param>
-/// <param name="Next">The value of <c>cursor</c> for the next page; null at the end.</param>
-/// <param name="Skipped">How many directories could not be searched.</param>
-/// <param name="IsComplete">False if the time ran out.</param>
+/// <param name="Total">The number of entries on all pages.</param>
+/// <param name="Offset">The number of entries before this page.</param>
+/// <param name="Next">The value of <c>cursor</c> for the next page. Null on the last page.</param>
+/// <param name="Skipped">The number of directories that were not searched, because of their permissions or their depth.</param>
+/// <param name="IsComplete">False if the time ran out before all entries were read.</param>
 internal sealed record EntryPage(IReadOnlyList<FileEntry> Items, int Total, int Offset, string? Next, int Skipped, bool IsComplete);

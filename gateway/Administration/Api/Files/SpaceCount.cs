@@ -80,10 +80,17 @@ internal sealed class SpaceCount(int limit)
     }
 }
 
-/// <param name="Items">The largest entries of the directory itself.</param>
+/// <param name="Bytes">The size of all files below the directory.</param>
+/// <param name="Files">The number of these files.</param>
+/// <param name="Items">The largest entries of the directory, the largest first.</param>
 /// <param name="Largest">The largest files at any depth.</param>
+/// <param name="Skipped">The number of directories that were not counted, because of their permissions or their depth.</param>
+/// <param name="IsComplete">False if the time ran out before all files were counted.</param>
 internal sealed record SpaceReport(
     long Bytes, long Files, IReadOnlyList<SpaceItem> Items, IReadOnlyList<SpaceItem> Largest, int Skipped, bool IsComplete);
 
 /// <param name="Name">The path from the directory.</param>
+/// <param name="Type">A file or a directory.</param>
+/// <param name="Bytes">The size of the file, or of all files below the directory.</param>
+/// <param name="Files">The number of these files.</param>
 internal sealed record SpaceItem(string Name, InodeType Type, long Bytes, long Files);

@@ -50,17 +50,23 @@ internal static class AccountRoutes
     }
 }
 
+/// <param name="Password">Your current password.</param>
+/// <param name="NewPassword">The new password, of at least 8 characters.</param>
 internal sealed record PasswordChange(string Password, string NewPassword)
 {
     // The generated methods of these records would print their secrets.
     public override string ToString() => nameof(PasswordChange);
 }
 
+/// <param name="Key">A random key in Base32, for an authenticator app.</param>
+/// <param name="Uri">The same as an otpauth URI, for a QR code.</param>
 internal sealed record FactorKey(string Key, string Uri)
 {
     public override string ToString() => nameof(FactorKey);
 }
 
+/// <param name="Key">A key from <c>POST account/keys</c>.</param>
+/// <param name="Otp">The code that the app shows for that key.</param>
 internal sealed record Enrolment(string Password, string Key, string Otp)
 {
     public override string ToString() => nameof(Enrolment);

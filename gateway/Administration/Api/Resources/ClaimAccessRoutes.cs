@@ -48,4 +48,6 @@ internal static class ClaimAccessRoutes
     }
 }
 
+/// <param name="HostName">The name under which it takes NLM locks: exactly what <c>uname -n</c> prints.</param>
+/// <param name="Addresses">1 to 32 IP addresses, without prefixes.</param>
 internal sealed record ClaimMachineSettings(string HostName, IReadOnlyList<string> Addresses);

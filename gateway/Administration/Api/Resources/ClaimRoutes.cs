@@ -43,4 +43,5 @@ internal static class ClaimRoutes
     ];
 }
 
+/// <param name="Claim">The name of the claim.</param>
 internal sealed record NewClaimSnapshot(string Claim);

@@ -51,17 +51,24 @@ internal static class ClientRoutes
     }
 }
 
+/// <param name="Id">Identifies the client, for example to disconnect it.</param>
 /// <param name="Protection">"encrypted", "signed", or empty.</param>
+/// <param name="Since">When it connected.</param>
+/// <param name="Opens">The number of its open files.</param>
 /// <param name="Requests">The number of requests on its current connections.</param>
 internal sealed record ClientReport(
     string Id, string Protocol, string User, string From, string Protection, DateTimeOffset Since, int Opens, long Requests);
 
-/// <param name="IsAway">The client has lost its connection, and may reclaim the open.</param>
+/// <param name="Id">Identifies the open file, for example to close it.</param>
+/// <param name="Writes">It is open for writing.</param>
+/// <param name="IsAway">The client is disconnected and may reclaim the handle.</param>
+/// <param name="SurvivesFailover">The handle is persistent, or durable and saved: its client can reclaim it from the next owner.</param>
 internal sealed record OpenReport(
     string Id, string User, string From, string Volume, string Path, bool Writes, bool IsAway, bool SurvivesFailover = false);
 
 /// <param name="Holder">The id of an SMB open or of an NFS host.</param>
-/// <param name="Range">The first and the last byte, or "end". As text, because JSON numbers lose digits of 64 bits.</param>
+/// <param name="Range">The first and the last byte, or "end". It is text because JSON numbers lose digits of 64 bits.</param>
+/// <param name="Exclusive">A write lock.</param>
 internal sealed record LockReport(
     string Holder, string Protocol, string User, string From, string Volume, string Path, string Range, bool Exclusive)
 {

@@ -89,11 +89,14 @@ internal static class ClusterRoutes
     }
 }
 
-/// <param name="Gateways">The one that answers is first.</param>
-/// <param name="Silent">The gateways that did not answer.</param>
+/// <param name="Health">The state of the cluster.</param>
+/// <param name="Gateways">The running gateways. The one that replies is first.</param>
+/// <param name="Silent">The gateways that did not respond. Their entries are missing.</param>
 internal sealed record Overview(
     Health Health, IReadOnlyList<VolumeReport> Volumes, IReadOnlyList<Alert> Alerts, IReadOnlyList<GatewayReport> Gateways,
     IReadOnlyList<string> Silent);
 
-/// <param name="Console">The URL of its console; null if it cannot be reached from elsewhere.</param>
+/// <param name="Name">The name of the gateway.</param>
+/// <param name="Console">The URL of its console. Null if other machines cannot reach it.</param>
+/// <param name="Status">The status as this gateway sees it.</param>
 internal sealed record GatewayReport(string Name, string? Console, string Fingerprint, StatusReport Status, IReadOnlyList<Alert> Alerts);

@@ -37,6 +37,8 @@ internal static class DiscoveryRoutes
     }
 }
 
+/// <param name="Name">1 to 15 letters, digits and hyphens, with a letter first. Case is ignored.</param>
 internal sealed record NetworkName(string Name);
 
+/// <param name="Pem">The certificate of the authority that signs the certificates of the console.</param>
 internal sealed record TrustedCertificate(string Pem);

@@ -5,8 +5,10 @@ using Gateway.Protocol.Kerberos;
 
 namespace Gateway.Administration.Api.Resources;
 
+/// <param name="Name">A user or group of the domain, or its id or SID.</param>
 internal sealed record NewBlock(string Name);
 
+/// <param name="AreEveryone">If false, a computer gets only what names it or one of its groups.</param>
 internal sealed record ComputerChoice(bool AreEveryone);
 
 /// <summary>The cluster's membership in a domain.</summary>

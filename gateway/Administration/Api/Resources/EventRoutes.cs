@@ -49,4 +49,6 @@ internal static class EventRoutes
     }
 }
 
+/// <param name="Id">The <c>id</c> of the alert.</param>
+/// <param name="Hours">How long to silence it, up to a year. 0 ends the silence.</param>
 internal sealed record Silence(string Id, int Hours);

@@ -66,4 +66,5 @@ internal static class HistoryRoutes
     }
 }
 
+/// <param name="Seconds">The retention of history, at least 1 second.</param>
 internal sealed record Window(long Seconds);

@@ -55,4 +55,5 @@ internal static class MachineRoutes
     }
 }
 
+/// <param name="On">True begins the maintenance, and false ends it.</param>
 internal sealed record Maintenance(bool On);

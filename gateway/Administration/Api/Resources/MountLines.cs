@@ -50,5 +50,6 @@ internal static class MountLines
 }
 
 /// <param name="System">"Linux", "Windows" or "macOS".</param>
-/// <param name="Name">Of the export or the share.</param>
+/// <param name="Name">The name of the export or share.</param>
+/// <param name="Line">The command or address to enter on the client.</param>
 internal sealed record MountLine(string System, string Protocol, string Name, string Line);

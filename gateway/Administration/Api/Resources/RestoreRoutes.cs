@@ -75,30 +75,41 @@ internal static class RestoreRoutes
 }
 
 /// <param name="At">A time such as 2026-12-18T14:05:00Z, or the name of a snapshot.</param>
-/// <param name="KeepPermissions">Only an administrator's restore can do otherwise.</param>
+/// <param name="To">Restore to this path instead of in place.</param>
+/// <param name="KeepPermissions">
+/// Only names and content come back. A restore by a user or an operator always keeps the present permissions.
+/// </param>
 internal sealed record Restore(
     string Path, string At, string? To = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool KeepPermissions = false);
 
-/// <param name="Files">All files and links that the path has now, changed or not.</param>
+/// <param name="Files">All files and links below the path after the restore, changed or not.</param>
+/// <param name="At">The time that was restored.</param>
 /// <param name="Undo">A restore at this time undoes this one.</param>
-/// <param name="Difference">Gateways of earlier versions do not send it.</param>
+/// <param name="Difference">What changed. Older gateways do not send it.</param>
 internal sealed record Restored(long Files, DateTimeOffset At, DateTimeOffset Undo, RestoreDifference? Difference = null);
 
 /// <summary>How many files and directories a restore adds, changes, removes and moves.</summary>
-/// <param name="Replaces">False if nothing has the path before the restore.</param>
+/// <param name="At">The time that is restored.</param>
+/// <param name="Replaces">The path exists before the restore.</param>
+/// <param name="Added">Files and directories that come back.</param>
+/// <param name="Changed">Files and directories that get their earlier state.</param>
+/// <param name="Removed">Files and directories that are removed.</param>
 /// <param name="SplitFiles">Files that no longer share their content with a hard link outside the path.</param>
-/// <param name="Paths">The first hundred of each kind.</param>
-/// <param name="Moved">Directories that move back. What is in them does not count.</param>
+/// <param name="Paths">The first hundred paths of each kind.</param>
+/// <param name="Moved">Directories that move back. Their contents are not counted.</param>
 /// <param name="Permissions">Files and directories that get an earlier owner, group, mode or ACL.</param>
-/// <param name="PermissionPaths">The first hundred of those.</param>
-/// <param name="Skipped">Names that are left as they are, because of files without history.</param>
-/// <param name="Gainers">Users and groups who get more from the earlier permissions of some path.</param>
-/// <param name="Losers">Those who get less.</param>
+/// <param name="PermissionPaths">The first hundred paths that get earlier permissions.</param>
+/// <param name="Skipped">Files and directories that are left as they are, because they are excluded from the history.</param>
+/// <param name="Gainers">
+/// Users and groups who get more from the earlier permissions of some path. The first hundred different changes count.
+/// </param>
+/// <param name="Losers">Users and groups who get less from the earlier permissions of some path.</param>
 /// <param name="ServedPaths">Directories that are removed or moved, with a share or an export at or below them.</param>
 internal sealed record RestoreDifference(
     DateTimeOffset At, bool Replaces, long Added, long Changed, long Removed, long SplitFiles, IReadOnlyList<RestoredPath> Paths,
     long Moved = 0, long Permissions = 0, IReadOnlyList<string>? PermissionPaths = null, long Skipped = 0,
     IReadOnlyList<string>? Gainers = null, IReadOnlyList<string>? Losers = null, IReadOnlyList<string>? ServedPaths = null);
 
+/// <param name="Change">What the restore does to the path.</param>
 internal sealed record RestoredPath(RestoreChange Change, string Path);

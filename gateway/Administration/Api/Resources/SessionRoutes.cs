@@ -52,23 +52,32 @@ internal static class SessionRoutes
     }
 }
 
+/// <param name="Name">The user name. Leave it out with a code.</param>
+/// <param name="Code">The code from a console link, instead of name and password.</param>
 internal sealed record Logon(string Name = "", string Password = "", string Code = "")
 {
-    /// <summary>Left out if there is none, because earlier versions refuse the field.</summary>
+    /// <summary>
+    /// The current code from the authenticator app. Only for users with a second factor. Left out if there is none, because earlier
+    /// versions refuse the field.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Otp { get; init; }
 
     public override string ToString() => Name;
 }
 
-/// <param name="Token">Only in the response to a login.</param>
+/// <param name="Name">The name of the user or token.</param>
+/// <param name="Expires">When the session or token expires.</param>
+/// <param name="Token">The bearer token. It is returned only when it is created.</param>
 internal sealed record Session(string Name, Role Role, DateTimeOffset Expires, string? Token)
 {
-    /// <summary>Null unless the caller is a user.</summary>
+    /// <summary>Only for users. While it is "missing", the session has no role and can only set one up.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FactorState? SecondFactor { get; init; }
 
-    /// <summary>Only for the token of a script, if its maker was recorded.</summary>
+    /// <summary>
+    /// Who has made the token of a script: a user, with whom it ends, or machine:NAME or script:NAME. Absent if that is unknown.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MadeBy { get; init; }
 
@@ -79,5 +88,5 @@ internal sealed record Session(string Name, Role Role, DateTimeOffset Expires, s
         new(identity.Name, identity.Role, identity.Expires, token) { SecondFactor = identity.Factor };
 }
 
-/// <param name="Urls">On the gateway's machine, and from the network. Only one of them can be used.</param>
+/// <param name="Urls">The link for the gateway's machine, and for the network. Using one invalidates the others.</param>
 internal sealed record ConsoleLink(IReadOnlyList<string> Urls, string Fingerprint);

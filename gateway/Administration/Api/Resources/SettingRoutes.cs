@@ -80,20 +80,34 @@ internal static class SettingRoutes
     }
 }
 
-/// <param name="MayChooseNetwork">False if <c>--listen</c> decides.</param>
+/// <param name="Mail">Where alerts are mailed. Null if nowhere.</param>
+/// <param name="WebhookHost">The host of the webhook. The URL is a secret.</param>
+/// <param name="Syslog">Where audit records are sent. Null if nowhere.</param>
+/// <param name="AuditsReads">Reads are audited too.</param>
+/// <param name="ServesNetwork">Other machines are served.</param>
+/// <param name="MayChooseNetwork">False if <c>--listen</c> decides that.</param>
+/// <param name="WebhookFormat">The format of the webhook's messages.</param>
+/// <param name="Balances">Volumes with an address of their own are moved between gateways by load.</param>
+/// <param name="SecondFactor">Who needs a second factor for the console and the API.</param>
+/// <param name="Discovery">The cluster announces itself, if it serves the network.</param>
+/// <param name="Name">The name that was chosen for the cluster.</param>
+/// <param name="LocalName">The name by which computers find it. It has a number if another device had the chosen name.</param>
 internal sealed record SettingsReport(
     MailSettings? Mail, string? WebhookHost, SyslogTarget? Syslog, bool AuditsReads, bool ServesNetwork, bool MayChooseNetwork,
     WebhookFormat? WebhookFormat = null, bool Balances = false, FactorRule SecondFactor = FactorRule.Off, bool Discovery = false,
     string Name = "", string LocalName = "")
 {
-    /// <summary>Gateways of earlier versions do not send it.</summary>
+    /// <summary>The computers that may mount whole volumes. Gateways of earlier versions do not send it.</summary>
     public NfsReport? Nfs { get; init; }
 
+    /// <summary>All gateways confirm each read with a majority of the nodes.</summary>
     public bool MajorityReads { get; init; }
 }
 
-/// <param name="Format">Null lets the host of the URL decide.</param>
+/// <param name="Url">Where alerts are posted.</param>
+/// <param name="Format">The format of the messages. Null chooses it by the host of the URL.</param>
 internal sealed record Webhook(
     string Url, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] WebhookFormat? Format = null);
 
+/// <param name="On">The new value.</param>
 internal sealed record Switch(bool On);

@@ -6,7 +6,7 @@ using Gateway.Settings;
 namespace Gateway.Administration.Api.Resources;
 
 /// <summary>What a gateway knows of a directory of a volume that it serves.</summary>
-/// <param name="Problem">Why it cannot be shared or exported; null if it can.</param>
+/// <param name="Problem">Why the directory cannot be shared or exported. Null if it can.</param>
 internal sealed record FolderCheck(string? Problem);
 
 /// <summary>Finds out whether a directory can be shared or exported, whichever gateway serves its volume.</summary>

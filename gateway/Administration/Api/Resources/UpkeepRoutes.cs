@@ -78,7 +78,10 @@ internal static class UpkeepRoutes
     }
 }
 
-/// <param name="To">The target of a planned move. If empty, the owner drops the volume as in a crash.</param>
+/// <param name="To">The gateway that gets the volume by a planned move. If empty, the owner loses it as in a crash.</param>
 internal sealed record Drill(string To = "");
 
+/// <param name="LongestGapMilliseconds">The longest time that the test client waited.</param>
+/// <param name="Acknowledged">The number of writes that were acknowledged.</param>
+/// <param name="ContentIsRight">Every acknowledged write was read back.</param>
 internal sealed record DrillReport(double LongestGapMilliseconds, ulong Acknowledged, bool ContentIsRight);

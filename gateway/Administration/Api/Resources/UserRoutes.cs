@@ -33,4 +33,5 @@ internal static class UserRoutes
     }
 }
 
+/// <param name="RequiredFor">Who needs a second factor for the console and the API.</param>
 internal sealed record FactorSetting(FactorRule RequiredFor);

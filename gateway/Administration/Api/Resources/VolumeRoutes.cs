@@ -61,10 +61,14 @@ internal static class VolumeRoutes
     }
 }
 
-/// <param name="Owner">The uid of the root directory; null for the gateway's default.</param>
-/// <param name="Force">Left out unless it is set, because older gateways do not know it.</param>
+/// <param name="Name">The name of the volume.</param>
+/// <param name="Owner">The uid that owns the root directory. Null for the gateway's default.</param>
+/// <param name="Force">
+/// Create it even if the nodes have only volumes that the control plane does not know. Left out unless it is set, because older gateways do
+/// not know it.
+/// </param>
 internal sealed record NewVolume(
     string Name, uint? Owner = null, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Force = false);
 
-/// <param name="To">The name of a gateway.</param>
+/// <param name="To">The name of the gateway that is to serve the volume.</param>
 internal sealed record Move(string To);

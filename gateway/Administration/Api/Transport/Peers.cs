@@ -4,7 +4,7 @@ using Gateway.Hosting;
 namespace Gateway.Administration.Api.Transport;
 
 /// <summary>A list from all gateways.</summary>
-/// <param name="Silent">The gateways that did not answer. Their items are missing.</param>
+/// <param name="Silent">The gateways that did not respond. Their entries are missing.</param>
 internal sealed record Gathered<T>(IReadOnlyList<T> Items, IReadOnlyList<string> Silent)
 {
     public Gathered<T> Arrange(Func<IEnumerable<T>, IEnumerable<T>> arrange) => this with { Items = [.. arrange(Items)] };

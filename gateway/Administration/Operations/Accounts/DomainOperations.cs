@@ -5,11 +5,21 @@ using Gateway.Identity.Users.Domains;
 
 namespace Gateway.Administration.Operations.Accounts;
 
+/// <param name="Target">Where to join, and as what.</param>
+/// <param name="User">A user of the domain who may create computers.</param>
+/// <param name="Password">The password of that user. It is not stored.</param>
 internal sealed record DomainJoinRequest(JoinTarget Target, string User, string Password);
 
+/// <param name="Name">A host name. One without dots is completed with the domain.</param>
+/// <param name="User">A user of the domain who may change the computer account.</param>
+/// <param name="Password">The password of that user. It is not stored.</param>
+/// <param name="Remove">Removes the name instead of adding it.</param>
 internal sealed record AliasChange(string Name, string User, string Password, bool Remove = false);
 
-/// <param name="Keytab">In Base64.</param>
+/// <param name="Keytab">The file, in Base64.</param>
+/// <param name="Names">The host names that clients use. By default those in the keytab.</param>
+/// <param name="Servers">The controllers or KDCs to use instead of those in DNS.</param>
+/// <param name="Plain">The realm is not Active Directory: its principals are the cluster's own users.</param>
 internal sealed record NewKeytab(
     string Keytab, IReadOnlyList<string>? Names = null, IReadOnlyList<string>? Servers = null, bool Plain = false);
 

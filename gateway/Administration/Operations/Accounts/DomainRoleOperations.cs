@@ -52,6 +52,9 @@ internal sealed class DomainRoleOperations(GatewayParts gateway)
         new((IdOf(sid) is { } id ? gateway.Users.Lookup.Recall(id)?.Name : null) ?? role.Name, sid, role.IsGroup, role.Role);
 }
 
+/// <param name="Name">The name of the account; if no controller knows it, the one that it had when it got the role.</param>
+/// <param name="Sid">The SID by which the role is stored.</param>
+/// <param name="IsGroup">All members of the group have the role.</param>
 internal sealed record DomainRoleReport(string Name, string Sid, bool IsGroup, Role Role);
 
 internal sealed record DomainRoleChange(Role Role);

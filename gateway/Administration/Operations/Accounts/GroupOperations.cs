@@ -84,7 +84,11 @@ internal sealed class GroupOperations(UserDirectory users, AdministrationStore a
     }
 }
 
+/// <param name="Name">The group name.</param>
+/// <param name="Gid">The numeric group id.</param>
+/// <param name="Members">The names of the members.</param>
 internal sealed record GroupReport(string? Name, uint Gid, IReadOnlyList<string> Members);
 
-/// <param name="Gid">Null for a gid that was never used.</param>
+/// <param name="Name">The group name.</param>
+/// <param name="Gid">The numeric group id. By default one that was never used.</param>
 internal sealed record NewGroup(string Name, uint? Gid = null);

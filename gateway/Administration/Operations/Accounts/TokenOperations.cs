@@ -45,4 +45,6 @@ internal sealed class TokenOperations(GatewayParts gateway)
         cancellation);
 }
 
+/// <param name="Name">The name under which the token is listed and audited.</param>
+/// <param name="Days">The lifetime, from 1 to 3650 days. The default is 90.</param>
 internal sealed record NewToken(string Name, Role Role, int Days = 90);

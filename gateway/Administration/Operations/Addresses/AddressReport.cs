@@ -1,11 +1,13 @@
 namespace Gateway.Administration.Operations.Addresses;
 
 /// <summary>A service address, as one or more gateways see it.</summary>
-/// <param name="Volume">The volume whose own address it is; null for an address of the cluster.</param>
-/// <param name="Volumes">The volumes that clients mount at it.</param>
-/// <param name="Gateway">The gateway that has it now; null for none.</param>
-/// <param name="Connections">The open TCP connections to it.</param>
-/// <param name="IsOption">It comes from <c>--address</c>, and not from the control plane.</param>
+/// <param name="Address">The IP address.</param>
+/// <param name="Volume">The volume whose own address it is. Null for an address of the cluster.</param>
+/// <param name="Volumes">The volumes that clients mount at the address.</param>
+/// <param name="Gateway">The gateway that has the address now. Null if none has.</param>
+/// <param name="Connections">The open TCP connections to the address.</param>
+/// <param name="IsOption">It is set by <c>--address</c>, and cannot be removed through the API.</param>
+/// <param name="Gateways">What each gateway that responded does with the address.</param>
 internal sealed record AddressReport(
     string Address, string? Volume, IReadOnlyList<string> Volumes, string? Gateway, int Connections, bool IsOption,
     IReadOnlyList<AddressAtGateway> Gateways)
@@ -21,10 +23,13 @@ internal sealed record AddressReport(
 }
 
 /// <summary>Where a gateway puts an address when it has it.</summary>
-/// <param name="Problem">Why it cannot hold the address; null if it can.</param>
+/// <param name="Name">The name of the gateway.</param>
+/// <param name="Network">The address's network at this gateway, such as 10.0.0.0/24. Null if it cannot hold the address.</param>
+/// <param name="Device">The network device that gets the address. Null if the gateway cannot hold it.</param>
+/// <param name="Problem">Why the gateway cannot hold the address. Null if it can.</param>
 internal sealed record AddressAtGateway(string Name, string? Network, string? Device, string? Problem);
 
-/// <param name="Address">IP or IP/PREFIX.</param>
-/// <param name="Volume">Null for an address of the cluster.</param>
-/// <param name="Device">Null lets each gateway find it.</param>
+/// <param name="Address">An unused IP address in a network of the gateways. A prefix such as /24 may follow.</param>
+/// <param name="Volume">The volume that gets the address for itself. Null for an address of the cluster.</param>
+/// <param name="Device">The network device to prefer, if several are in the address's network. Null lets each gateway find it.</param>
 internal sealed record NewAddress(string Address, string? Volume = null, string? Device = null);

@@ -5,8 +5,15 @@ using Gateway.Network.Sockets;
 namespace Gateway.Administration.Operations.Claims;
 
 /// <summary>What a claim is created with.</summary>
-/// <param name="MaxFiles">0 for no limit.</param>
-/// <param name="Mode">In octal.</param>
+/// <param name="SizeBytes">The hard limit of its quota.</param>
+/// <param name="MaxFiles">The limit on files and directories; 0 for none.</param>
+/// <param name="Mode">The mode of its directory, in octal. A copy has that of its source.</param>
+/// <param name="Uid">The owner of its directory. A copy has that of its source.</param>
+/// <param name="Gid">The group of its directory. A copy has that of its source.</param>
+/// <param name="Archives">Keep the files when the claim is removed.</param>
+/// <param name="Server">The host, with an optional port, that the CSI driver tells machines to mount.</param>
+/// <param name="FromClaim">A claim of the same volume to copy.</param>
+/// <param name="FromSnapshot">A claim snapshot of the same volume to copy.</param>
 internal sealed record ClaimSettings(
     long SizeBytes, long MaxFiles = 0, string Mode = ClaimSettings.DefaultMode, uint Uid = 0, uint Gid = 0, bool Archives = false,
     string? Server = null, string? FromClaim = null, string? FromSnapshot = null)
@@ -36,6 +43,8 @@ internal sealed record ClaimSettings(
 }
 
 /// <summary>New limits of a claim. Those that are null stay.</summary>
+/// <param name="SizeBytes">The new size, at least the current one. Unchanged if null.</param>
+/// <param name="MaxFiles">The new limit on files and directories; 0 for none. Unchanged if null.</param>
 internal sealed record ClaimChange(long? SizeBytes = null, long? MaxFiles = null)
 {
     public void Check()

@@ -150,10 +150,16 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
     private sealed record Step(string Path, AccessLevel Access, bool Passes, string Reason);
 }
 
+/// <param name="User">The user.</param>
+/// <param name="Path">The file or directory.</param>
 /// <param name="Access">The most that any share allows; if no share has the path, as from the root.</param>
-/// <param name="Shares">Those that contain the path. The directories above a share do not count in it.</param>
+/// <param name="Reason">The entry or the directory that decides.</param>
+/// <param name="Shares">The shares that contain the path. The directories above a share do not count in it.</param>
 /// <param name="FromRoot">On the way from the root of the volume, as through an export of all of it.</param>
 internal sealed record AccessReport(
     string User, string Path, AccessLevel Access, string Reason, IReadOnlyList<ShareAccess> Shares, ShareAccess FromRoot);
 
+/// <param name="Name">The name of the share.</param>
+/// <param name="Access">What the user may do through this share.</param>
+/// <param name="Reason">What decides that.</param>
 internal sealed record ShareAccess(string Name, AccessLevel Access, string Reason);

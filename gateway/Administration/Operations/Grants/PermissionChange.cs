@@ -9,24 +9,31 @@ internal sealed record PermissionChange
     /// <summary>Well below what an ACL holds, because each file of a tree gets them all.</summary>
     private const int NamesMax = 256;
 
+    /// <summary>Those who may read and write: names of users or groups, user:ID, group:ID, everyone or guests.</summary>
     public IReadOnlyList<string> Write { get; init; } = [];
 
+    /// <summary>Those who may only read.</summary>
     public IReadOnlyList<string> Read { get; init; } = [];
 
-    /// <summary>Users who may do nothing, whatever their groups may.</summary>
+    /// <summary>Users who get no access, whatever their groups may do.</summary>
     public IReadOnlyList<string> Deny { get; init; } = [];
 
+    /// <summary>Those who are taken off the list.</summary>
     public IReadOnlyList<string> Remove { get; init; } = [];
 
+    /// <summary>The new owner. Null keeps the owner.</summary>
     public string? Owner { get; init; }
 
-    /// <summary>Removes all entries that are not named, and with <see cref="Recursive"/> the own lists below.</summary>
+    /// <summary>
+    /// Removes all who are not named, and with recursive the own lists below. Root gets a directory unless an owner is named.
+    /// </summary>
     public bool Replace { get; init; }
 
-    /// <summary>It follows its parent again, and so does what follows it.</summary>
+    /// <summary>It drops its own list and follows its parent again, with all that follows it. Not with names or an owner.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Inherit { get; init; }
 
+    /// <summary>Also everything below, except other shares. Nobody is added to what has its own list.</summary>
     public bool Recursive { get; init; }
 
     /// <summary>Confirms a recursive change in a volume without history.</summary>
@@ -65,5 +72,6 @@ internal sealed record PermissionChange
 }
 
 /// <param name="At">A time, or the name of a snapshot.</param>
-/// <param name="Only">Restores just the entries of these; null for everything, also owners.</param>
+/// <param name="Recursive">Also everything below, except other shares.</param>
+/// <param name="Only">Restores just the entries of these users and groups. Null for everything, also owners.</param>
 internal sealed record PermissionRestore(string At, bool Recursive = false, IReadOnlyList<string>? Only = null);

@@ -4,9 +4,17 @@ using Gateway.FileSystem.Grants;
 namespace Gateway.Administration.Operations.Grants;
 
 /// <summary>How far a change of permissions has come.</summary>
-/// <param name="Total">0 until the tree is counted.</param>
+/// <param name="Id">Stays the same after a failover.</param>
+/// <param name="Path">The file or directory.</param>
+/// <param name="Recursive">It changes a whole tree.</param>
+/// <param name="State">A job that runs goes on after a failover.</param>
+/// <param name="Done">The names that it has visited.</param>
+/// <param name="Total">The names in the tree. 0 until they are counted.</param>
+/// <param name="Changed">The files and directories whose permissions it has changed.</param>
+/// <param name="Kept">The files and directories that were not changed as asked.</param>
+/// <param name="KeptPaths">The first twenty of those.</param>
 /// <param name="Undo">Restoring the permissions of this time undoes it. Null without history.</param>
-/// <param name="UndoOnly">Those whose entries the undo restores; null for everything.</param>
+/// <param name="UndoOnly">Those whose entries the undo restores. Null for everything, which also undoes later changes.</param>
 /// <param name="Problem">Why it has failed, or waits.</param>
 internal sealed record PermissionJobReport(
     long Id, string Path, bool Recursive, PermissionJobState State, long Done, long Total, long Changed, long Kept,

@@ -5,17 +5,22 @@ using Gateway.FileSystem.Trees;
 namespace Gateway.Administration.Operations.Grants;
 
 /// <summary>Who may use a file or directory, by name.</summary>
-/// <param name="Mode">In octal.</param>
-/// <param name="Entries">For a Windows ACL, the closest list that grants no one more.</param>
-/// <param name="WindowsEntries">The entries of its Windows ACL; null if it has none.</param>
+/// <param name="Path">The file or directory.</param>
+/// <param name="Type">The type of the file.</param>
+/// <param name="Owner">The owner.</param>
+/// <param name="OwnerAccess">What the owner may do. An owner can also change the permissions.</param>
+/// <param name="Group">The owning group.</param>
+/// <param name="Mode">The permission bits, in octal.</param>
+/// <param name="Entries">Who is listed. For a Windows ACL, the closest list that grants no one more.</param>
+/// <param name="WindowsEntries">The entries of its Windows ACL. Null if it has none.</param>
 internal sealed record PermissionReport(
     string Path, InodeType Type, string Owner, AccessLevel OwnerAccess, string Group, string Mode, IReadOnlyList<PermissionEntry> Entries,
     IReadOnlyList<string>? WindowsEntries)
 {
-    /// <summary>False if it has its own list; null if that has not been decided.</summary>
+    /// <summary>True if it follows its parent, false if it has its own list. Null if no change has decided that yet.</summary>
     public bool? Follows { get; init; }
 
-    /// <summary>The nearest directory whose list nobody exceeds here, which may be this one; null if there is none.</summary>
+    /// <summary>The nearest directory whose list nobody exceeds here, which may be this one. Null if there is none.</summary>
     public string? LimitedBy { get; init; }
 
     public static async Task<PermissionReport> ReadAsync(
@@ -62,4 +67,6 @@ internal sealed record PermissionReport(
 }
 
 /// <param name="Name">As a change takes it.</param>
+/// <param name="Kind">Guests are a user.</param>
+/// <param name="Access">"none" for a user who is denied.</param>
 internal sealed record PermissionEntry(string Name, TrusteeKind Kind, AccessLevel Access);

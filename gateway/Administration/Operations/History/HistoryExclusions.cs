@@ -47,6 +47,8 @@ internal sealed class HistoryExclusions(GatewayParts gateway)
     };
 }
 
+/// <param name="Path">A directory whose new files have no history.</param>
 internal sealed record Exclusion(string Path);
 
+/// <param name="Items">Ordered by path.</param>
 internal sealed record ExclusionList(IReadOnlyList<Exclusion> Items);

@@ -2,5 +2,5 @@ using Gateway.Cluster.Reports;
 
 namespace Gateway.Administration.Operations.History;
 
-/// <param name="Bytes">The content that only snapshots need.</param>
+/// <param name="Bytes">The space that only snapshots use.</param>
 internal sealed record SnapshotList(IReadOnlyList<SnapshotReport> Items, long Bytes);

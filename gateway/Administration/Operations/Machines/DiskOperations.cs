@@ -120,13 +120,20 @@ internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
         .Any(known => known.Node == node.Name && known is { State: "failed" } or { State: "down", Problem.Length: > 0 });
 }
 
+/// <param name="Path">The absolute path at which the disk is mounted on the machine of this gateway.</param>
+/// <param name="DryRun">Only check the disk.</param>
 internal sealed record NewDisk(string Path, bool DryRun = false);
 
+/// <param name="Items">The disks. After an addition, only the new one.</param>
 internal sealed record DiskList(IReadOnlyList<DiskReport> Items);
 
+/// <param name="Path">Where it is mounted, or the data directory.</param>
 /// <param name="IsAdded">False for the data directory.</param>
-/// <param name="State">"up", "missing" or "failed".</param>
-/// <param name="TotalBytes">Null if the disk is missing, or does not answer.</param>
-/// <param name="Problem">See <see cref="FailedDisk.Cause"/>.</param>
+/// <param name="State">"up", "missing" (not mounted), or "failed" (a node cannot use it).</param>
+/// <param name="Nodes">The nodes on it.</param>
+/// <param name="Port">Where the other machines reach its first node. Null if this machine is alone.</param>
+/// <param name="TotalBytes">The size of its file system. Null if it is missing.</param>
+/// <param name="FreeBytes">The free space of its file system. Null if it is missing.</param>
+/// <param name="Problem">Why it takes no write, as words that follow its path. Null if it takes one.</param>
 internal sealed record DiskReport(
     string Path, bool IsAdded, string State, IReadOnlyList<string> Nodes, int? Port, long? TotalBytes, long? FreeBytes, string? Problem);

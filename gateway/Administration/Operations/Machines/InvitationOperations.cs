@@ -50,15 +50,29 @@ internal sealed class InvitationOperations(GatewayParts gateway, IInvitingMachin
     public Task CancelAsync(CancellationToken cancellation) => _invitations.CancelAsync(cancellation);
 }
 
-/// <param name="Name">This and the following describe the inviting machine. They matter only for the first invitation.</param>
+/// <param name="Machines">How many machines may use the token.</param>
+/// <param name="Name">The name of the inviting machine. Only for the first invitation; by default its host name.</param>
+/// <param name="Address">The fixed IP address of the inviting machine. Only for the first invitation; by default it is found.</param>
+/// <param name="Port">The first of the inviting machine's ports for other machines. Only for the first invitation; by default 7440.</param>
 internal sealed record NewInvitation(int Machines = 2, string? Name = null, string? Address = null, int? Port = null);
 
+/// <param name="Token">The token for nasgate join. It gives access to all files.</param>
+/// <param name="Command">The command to run on each new machine.</param>
+/// <param name="Expires">When the token stops working.</param>
+/// <param name="Machines">How many machines may use the token.</param>
 internal sealed record Invitation(string Token, string Command, DateTimeOffset Expires, int Machines)
 {
     // The compiler would print the token.
     public override string ToString() => $"an invitation until {Expires:u}";
 }
 
+/// <param name="AcceptsMachines">
+/// Whether the gateway runs as a member of a cluster. False until the restart after the first invitation.
+/// </param>
+/// <param name="Invitations">The invitations that are neither expired nor used up.</param>
 internal sealed record InvitationList(bool AcceptsMachines, IReadOnlyList<OpenInvitation> Invitations);
 
+/// <param name="Expires">When the token stops working.</param>
+/// <param name="Machines">How many machines may use the token.</param>
+/// <param name="Joined">How many machines have used the token.</param>
 internal sealed record OpenInvitation(DateTimeOffset Expires, int Machines, int Joined);

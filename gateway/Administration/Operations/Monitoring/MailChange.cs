@@ -4,6 +4,10 @@ using Gateway.Cluster.Reports;
 namespace Gateway.Administration.Operations.Monitoring;
 
 /// <summary>A change of the mail settings. Null keeps a value, and an empty user disables authentication.</summary>
+/// <param name="Server">The SMTP server, with a port unless that is 587.</param>
+/// <param name="From">The sender's address.</param>
+/// <param name="To">The recipients, separated by commas.</param>
+/// <param name="User">The user name at the SMTP server. Empty turns authentication off.</param>
 internal sealed record MailChange(
     string? Server = null, string? From = null, string? To = null, string? User = null, string? Password = null, bool? StartTls = null)
 {

@@ -6,7 +6,8 @@ using Gateway.Telemetry.Audit;
 namespace Gateway.Administration.Operations.Monitoring;
 
 /// <summary>A change of the syslog setting. Null keeps a value, and an empty text removes it.</summary>
-/// <param name="Certificate">Goes together with its key.</param>
+/// <param name="Server">The syslog server, with a port unless that is 6514.</param>
+/// <param name="Certificate">The client certificate with its chain, in PEM (RFC 5425 §4.2.1). Goes together with its key.</param>
 internal sealed record SyslogChange(string? Server = null, string? Authority = null, string? Certificate = null, string? Key = null)
 {
     // The generated method would print the key too.

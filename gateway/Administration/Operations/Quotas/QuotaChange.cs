@@ -28,4 +28,6 @@ internal sealed record QuotaChange(long? SoftBytes = null, long? HardBytes = nul
     }
 }
 
+/// <param name="Limits">The limits after the change.</param>
+/// <param name="Before">The limits before the change.</param>
 internal sealed record QuotaChanged(QuotaLimits Limits, QuotaLimits Before);

@@ -26,7 +26,12 @@ internal sealed record QuotaList(IReadOnlyList<QuotaReport> Items, bool IsCounti
     }
 }
 
+/// <param name="Kind">What the quota applies to.</param>
+/// <param name="Name">The path, user or group.</param>
+/// <param name="Bytes">The space used.</param>
+/// <param name="Files">The number of files.</param>
+/// <param name="Limits">The limits.</param>
 /// <param name="GraceEnds">When an exceeded soft limit begins to be enforced.</param>
-/// <param name="IsMissing">The directory was removed. The next one of its path gets the quota.</param>
+/// <param name="IsMissing">The directory was removed. A new one at its path gets the quota.</param>
 internal sealed record QuotaReport(
     QuotaKind Kind, string Name, long Bytes, long Files, QuotaLimits Limits, DateTimeOffset? GraceEnds, bool IsMissing = false);

@@ -3,7 +3,7 @@ using Gateway.Nfs.Exports;
 namespace Gateway.Administration.Operations.Sharing;
 
 /// <summary>One choice for the exports of all whole volumes: which other computers may mount them.</summary>
-/// <param name="Clients">Addresses or networks; empty for no other computer. Their root is squashed.</param>
+/// <param name="Clients">Addresses or networks, whose root is squashed. Empty for no other computer.</param>
 internal sealed record NfsChoice(IReadOnlyList<string> Clients)
 {
     /// <summary>The rules of the exports, which always admit the server itself.</summary>
@@ -24,8 +24,9 @@ internal sealed record NfsChoice(IReadOnlyList<string> Clients)
     }
 }
 
+/// <param name="Clients">The other computers that may mount whole volumes.</param>
 /// <param name="IsDefault">Nobody has chosen yet, so all private networks may mount as root.</param>
-/// <param name="OtherExports">Those that admit other computers by rules of their own.</param>
+/// <param name="OtherExports">The exports that admit other computers by rules of their own.</param>
 internal sealed record NfsReport(IReadOnlyList<string> Clients, bool IsDefault, IReadOnlyList<string> OtherExports)
 {
     public static NfsReport Of(IReadOnlyList<ExportOptions> exports)

@@ -168,18 +168,27 @@ internal sealed class ServerImport(GatewayParts gateway, FileTree tree, ImportRe
 
 /// <param name="Exports">The text of /etc/exports.</param>
 /// <param name="SmbConf">The text of smb.conf.</param>
-/// <param name="Root">The directory of the other server that is the root of the volume; null for the deepest one above all paths.</param>
+/// <param name="Root">The directory of the other server that is the root of the volume. Null for the deepest one above all paths.</param>
+/// <param name="DryRun">Only reports what would be made.</param>
 /// <param name="Force">Also makes what loses a restriction.</param>
 internal sealed record ImportRequest(
     string Exports = "", string SmbConf = "", string? Root = null, bool DryRun = false, bool Force = false);
 
+/// <param name="Root">The directory of the other server that is the root of the volume.</param>
 internal sealed record ImportReport(string Root, IReadOnlyList<ImportStep> Items)
 {
-    /// <summary>Ways around the imported rules. Gateways of earlier versions do not send it.</summary>
+    /// <summary>Ways by which users get around the imported rules. Gateways of earlier versions do not send it.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 }
 
+/// <param name="Kind">"share" or "export".</param>
+/// <param name="Name">The name of the share, or the path of the export.</param>
+/// <param name="From">Its directory on the other server.</param>
+/// <param name="Directory">Its directory in the volume.</param>
+/// <param name="State">"new" in a dry run for what would be made.</param>
+/// <param name="Details">Its options, people or clients here.</param>
 /// <param name="Problems">Why it is skipped, or which restrictions it loses by force.</param>
+/// <param name="Notes">What is different here.</param>
 internal sealed record ImportStep(
     string Kind, string Name, string From, string Directory, ImportState State, IReadOnlyList<string> Details,
     IReadOnlyList<string> Problems, IReadOnlyList<string> Notes);

@@ -167,15 +167,20 @@ internal sealed class ShareSetup
 /// <summary>A share, and who may use it.</summary>
 internal sealed record NewShare
 {
-    /// <summary>Without a directory, it gets a new one of its name.</summary>
+    /// <summary>Without a directory, it gets a new one of its name. The permissions of an existing one are replaced.</summary>
     public required ShareOptions Share { get; init; }
 
+    /// <summary>Users and groups who may read and write. With perUser, those who get a folder; empty for all.</summary>
     public IReadOnlyList<string> Write { get; init; } = [];
 
+    /// <summary>Users and groups who may only read.</summary>
     public IReadOnlyList<string> Read { get; init; } = [];
 
-    /// <inheritdoc cref="PermissionChange.WithoutUndo"/>
+    /// <summary>Confirms that for an existing directory in a volume without history.</summary>
     public bool WithoutUndo { get; init; }
 }
 
+/// <param name="Result">The share.</param>
+/// <param name="Permissions">The change of the directory's permissions, which may still run.</param>
+/// <param name="Warnings">Reasons why it may not work as intended.</param>
 internal sealed record ShareMade(ShareOptions Result, PermissionJobReport Permissions, IReadOnlyList<string> Warnings);

@@ -7,8 +7,8 @@ using Gateway.Smb;
 namespace Gateway.Administration.Operations.Sharing;
 
 /// <summary>The result of a change to a share or an export.</summary>
-/// <param name="Removed">A description of each restriction that the change removed.</param>
-/// <param name="Warnings">Reasons why it may not work as intended.</param>
+/// <param name="Removed">The restrictions that the change removed.</param>
+/// <param name="Warnings">What may not work as intended.</param>
 internal sealed record SharingChange<T>(T Result, IReadOnlyList<string> Removed, IReadOnlyList<string> Warnings);
 
 /// <summary>Describes what a change of a share or an export means for access.</summary>

@@ -50,7 +50,10 @@ internal sealed class DirectoryProtections(GatewayParts gateway)
         tree.Paths.IdOf(own.Directory).Generation == own.Generation ? tree.Paths.TextOf(own.Directory) : "?";
 }
 
-/// <param name="Path">"?" if the directory has been deleted.</param>
+/// <param name="Path">From the root of the volume. "?" if the directory has been deleted.</param>
+/// <param name="Protection">For the files that were created below it since it was set: a number of copies, or k+m.</param>
+/// <param name="ColdAfterSeconds">The age at which their content is coded.</param>
 internal sealed record DirectoryProtection(string Path, string Protection, long ColdAfterSeconds);
 
+/// <param name="Items">Ordered by path.</param>
 internal sealed record DirectoryProtectionList(IReadOnlyList<DirectoryProtection> Items);

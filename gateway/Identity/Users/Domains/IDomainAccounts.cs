@@ -3,8 +3,9 @@ using System.Net;
 namespace Gateway.Identity.Users.Domains;
 
 /// <summary>A user, computer or group of the domain.</summary>
-/// <param name="Name">Such as <c>CORP\ann</c>. The names of the cluster's own users and groups have no backslash.</param>
+/// <param name="Name">With the short name of the domain and a backslash before it.</param>
 /// <param name="Id">Its uid or gid.</param>
+/// <param name="IsGroup">False for a user or a computer.</param>
 internal sealed record DomainAccount(string Name, uint Id, bool IsGroup);
 
 /// <summary>No domain controller has answered in time, and the answer is not cached.</summary>

@@ -36,8 +36,8 @@ public sealed class OpenApiTests
             .SelectMany(schema => schema.Value!["properties"]!.AsObject(), (schema, field) => (Name: $"{schema.Key}.{field.Key}", field.Key, field.Value))
             .ToList();
 
-        Assert.That(fields.Where(one => $"{one.Value!["description"]}".Length == 0).Select(one => one.Name), Is.Empty, "see OpenApiFields.tsv");
-        Assert.That(OpenApiFields.Known.Keys.Except(fields.SelectMany(one => new[] { one.Name, one.Key })), Is.Empty);
+        Assert.That(fields.Where(one => $"{one.Value!["description"]}".Length == 0).Select(one => one.Name), Is.Empty, "these need a doc comment");
+        Assert.That(OpenApiFields.Common.Keys.Except(fields.Select(one => one.Key)), Is.Empty);
     }
 
     [Test]

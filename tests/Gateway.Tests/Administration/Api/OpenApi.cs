@@ -2,11 +2,13 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
+using Gateway.Administration.Api;
+using Gateway.Administration.Api.Access;
 using Gateway.Identity.Users;
 
-namespace Gateway.Administration.Api;
+namespace Gateway.Tests.Administration.Api;
 
-/// <summary>Describes the routes by OpenAPI 3.1. A test keeps <c>docs/openapi.json</c> equal to this.</summary>
+/// <summary>Describes the routes by OpenAPI 3.1. This makes <c>docs/openapi.json</c>, which the gateway serves.</summary>
 internal sealed class OpenApi
 {
     private const string Introduction =
@@ -36,7 +38,7 @@ internal sealed class OpenApi
     private static string DescriptionOf(Route route) =>
         $"{route.Summary}. "
         + (route.Role == Role.None ? "Needs no token." : $"Needs at least the role {ApiJson.NameOf(route.Role)}.")
-        + (Access.PersonalRoutes.Includes(route) ? " Users with a lower role or none may call it for their own account and files." : "")
+        + (PersonalRoutes.Includes(route) ? " Users with a lower role or none may call it for their own account and files." : "")
         + route.Method switch
         {
             "PUT" when route.Body is not null && !route.IsTransfer => " A field that is left out gets its default.",
@@ -127,16 +129,16 @@ internal sealed class OpenApi
         {
             ["type"] = "object",
             ["required"] = new JsonArray([.. contract.Properties.Where(one => one.IsRequired).Select(one => (JsonNode)one.Name)]),
-            ["properties"] = new JsonObject(contract.Properties.Select(one => KeyValuePair.Create(one.Name, SchemaOf(name, one)))),
+            ["properties"] = new JsonObject(contract.Properties.Select(one => KeyValuePair.Create(one.Name, SchemaOf(one)))),
         };
         return With("$ref", $"#/components/schemas/{name}");
     }
 
-    private JsonNode? SchemaOf(string owner, JsonPropertyInfo property)
+    private JsonNode? SchemaOf(JsonPropertyInfo property)
     {
         var schema = SchemaOf(property.PropertyType);
         if (property.IsGetNullable) schema = With("anyOf", new JsonArray(schema, With("type", "null")));
-        schema["description"] = OpenApiFields.Describe(owner, property.Name);
+        schema["description"] = OpenApiFields.Describe(property);
         return schema;
     }
 }

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Gateway.Telemetry.Audit;
 
-namespace Gateway.Administration.Api;
+namespace Gateway.Tests.Administration.Api;
 
 /// <summary>The type and meaning of each parameter of a path or query. A test finds those that are missing here.</summary>
 internal static class OpenApiParameters
