@@ -13,17 +13,16 @@ internal sealed class OfflineCheckpoints(OfflineJournal journal, OfflineSlices s
     /// <summary>Fills the rows from the newest intact one, or else from the newest whose only fault is its hash.</summary>
     public async Task<bool> TryLoadAsync(IRowStore rows, CancellationToken cancellation)
     {
-        CheckpointManifest? wrong = null;
+        Checkpoint? wrong = null;
         for (var index = journal.LastIndex; index > journal.BaseIndex; index--)
         {
             cancellation.ThrowIfCancellationRequested();
             if (journal.Read(index) is not { Type: JournalEntryType.Checkpoint } entry) continue;
 
-            // Only the present is read, so missing slices of old values must not spoil the checkpoint.
-            var manifest = CheckpointManifest.Read(entry.Payload.Span) is { } read ? read with { OpenRun = null } : null;
+            var manifest = Checkpoint.Read(entry.Payload.Span)?.WithoutOldValues();
             var (outcome, hasWrongHash) = manifest is null
                 ? (StoreOutcome.Damaged, false)
-                : await CheckpointReader.RestoreAsync(manifest, slices, rows, acceptsWrongHash: false, cancellation);
+                : await manifest.RestoreAsync(slices, rows, acceptsWrongHash: false, cancellation);
             if (outcome == StoreOutcome.Ok) return true;
             if (hasWrongHash) wrong ??= manifest;
 
@@ -35,6 +34,6 @@ internal sealed class OfflineCheckpoints(OfflineJournal journal, OfflineSlices s
         // A journal that was never trimmed has all that was written.
         if (wrong is null || journal.BaseIndex == 0) return false;
         warnings.Add($"No checkpoint is intact, so the newest one whose only fault is its hash is used. {MayDiffer}");
-        return (await CheckpointReader.RestoreAsync(wrong, slices, rows, acceptsWrongHash: true, cancellation)).Outcome == StoreOutcome.Ok;
+        return (await wrong.RestoreAsync(slices, rows, acceptsWrongHash: true, cancellation)).Outcome == StoreOutcome.Ok;
     }
 }

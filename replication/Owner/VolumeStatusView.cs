@@ -90,7 +90,7 @@ internal sealed class VolumeStatusView(
         try
         {
             using var present = rows.OpenSnapshot();
-            var checkpoint = CheckpointManifest.ReadAll(present).LastOrDefault()?.Position.Index ?? 0;
+            var checkpoint = Checkpoint.ReadAll(present).LastOrDefault()?.Position.Index ?? 0;
             return (checkpoint, history.StatusOf(present), history.Clock.StatusOf(present));
         }
         catch (ObjectDisposedException)

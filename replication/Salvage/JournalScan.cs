@@ -11,7 +11,7 @@ namespace Gateway.Replication.Salvage;
 /// <summary>What one pass over the journal of a copy finds out, without building the rows.</summary>
 public sealed class JournalScan
 {
-    private readonly List<CheckpointManifest> _checkpoints = [];
+    private readonly List<Checkpoint> _checkpoints = [];
 
     /// <summary>All entries after this one were read.</summary>
     private ulong _intactAfter;
@@ -32,7 +32,7 @@ public sealed class JournalScan
     public bool IsDamaged => _intactAfter > Copy.Head.BaseIndex;
 
     /// <summary>The checkpoints from which the journal can be replayed to its end, the newest first.</summary>
-    internal IEnumerable<CheckpointManifest> Checkpoints =>
+    internal IEnumerable<Checkpoint> Checkpoints =>
         _checkpoints.Where(checkpoint => checkpoint.Position.Index >= _intactAfter).Reverse();
 
     /// <param name="holders">The copies from which slices of a checkpoint may be read.</param>
@@ -43,9 +43,9 @@ public sealed class JournalScan
         await ReadAsync(copy, copy.Head.BaseIndex, scan.Note, cancellation);
         if (scan.Records is not null || scan._intactAfter == 0) return scan;
 
-        foreach (var checkpoint in scan.Checkpoints.Where(checkpoint => checkpoint.Slices.Count > 0))
+        foreach (var checkpoint in scan.Checkpoints)
         {
-            if (await ReadRowsAsync(checkpoint.Slices[0], holders, cancellation) is not { } rows) continue;
+            if (await checkpoint.ReadFirstRowsAsync(ReaderOf(holders), cancellation) is not { } rows) continue;
 
             scan.NoteRecords(new RowBatchReader(rows.Span));
             break;
@@ -66,9 +66,8 @@ public sealed class JournalScan
         }
     }
 
-    /// <summary>The row batch in a slice of a checkpoint; null if no copy has it intact.</summary>
-    internal static async Task<ReadOnlyMemory<byte>?> ReadRowsAsync(
-        Slices.SliceRef slice, IReadOnlyList<ISurveyedCopy> holders, CancellationToken cancellation)
+    /// <summary>Reads each slice from the first copy that has it intact.</summary>
+    internal static BatchReader ReaderOf(IReadOnlyList<ISurveyedCopy> holders) => async (slice, cancellation) =>
     {
         foreach (var holder in holders)
         {
@@ -76,7 +75,7 @@ public sealed class JournalScan
         }
 
         return null;
-    }
+    };
 
     private void Note(ulong index, JournalEntry? entry)
     {
@@ -88,7 +87,7 @@ public sealed class JournalScan
             case JournalEntryType.EpochStart or JournalEntryType.Config:
                 Record = ControlJson.Read<VolumeRecord>(Encoding.UTF8.GetString(entry.Payload.Span)) ?? Record;
                 break;
-            case JournalEntryType.Checkpoint when CheckpointManifest.Read(entry.Payload.Span) is { } checkpoint:
+            case JournalEntryType.Checkpoint when Checkpoint.Read(entry.Payload.Span) is { } checkpoint:
                 _checkpoints.Add(checkpoint);
                 break;
             case JournalEntryType.Transaction:

@@ -55,29 +55,11 @@ public sealed class MissingSlices
             _missing.Clear();
             _spilled.Clear();
             if (_readsTrays) _holders.ForgetTrays();
-            if (await TryLoadAsync(checkpoint, copies, cancellation)) return checkpoint.Position.Index;
+            if (await checkpoint.ReadRowsAsync(JournalScan.ReaderOf(copies), rows => Note(new RowBatchReader(rows.Span)), cancellation))
+                return checkpoint.Position.Index;
         }
 
         return null;
-    }
-
-    private async Task<bool> TryLoadAsync(CheckpointManifest checkpoint, IReadOnlyList<ISurveyedCopy> copies, CancellationToken stop)
-    {
-        foreach (var slice in checkpoint.Slices)
-        {
-            stop.ThrowIfCancellationRequested();
-            if (await JournalScan.ReadRowsAsync(slice, copies, stop) is not { } rows) return false;
-
-            Note(new RowBatchReader(rows.Span));
-        }
-
-        // A gateway cannot load the checkpoint without its old values.
-        foreach (var slice in checkpoint.OpenRun?.Slices ?? [])
-        {
-            if (await JournalScan.ReadRowsAsync(slice, copies, stop) is null) return false;
-        }
-
-        return true;
     }
 
     private void Note(ulong index, JournalEntry? entry)

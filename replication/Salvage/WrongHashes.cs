@@ -31,7 +31,7 @@ public sealed class WrongHashes : IRebuildSource
     }
 
     Task<ReadOnlyMemory<byte>?> IRebuildSource.ReadRowsAsync(SliceRef slice, CancellationToken cancellation) =>
-        JournalScan.ReadRowsAsync(slice, _holders, cancellation);
+        JournalScan.ReaderOf(_holders)(slice, cancellation);
 
     async Task<bool> IRebuildSource.ReadJournalAsync(ulong after, Action<JournalEntry> note, CancellationToken cancellation)
     {

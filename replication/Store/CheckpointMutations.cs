@@ -9,11 +9,11 @@ namespace Gateway.Replication.Store;
 /// </summary>
 /// <param name="manifest">Of the checkpoint.</param>
 /// <param name="runs">Runs that have become full since the checkpoint before.</param>
-internal sealed class RecordCheckpoint(CheckpointManifest manifest, IReadOnlyList<SlicedRun> runs) : EntryMutation
+internal sealed class RecordCheckpoint(Checkpoint manifest, IReadOnlyList<SlicedRun> runs) : EntryMutation
 {
     private readonly byte[] _payload = manifest.ToPayload();
 
-    public CheckpointManifest Manifest => manifest;
+    public Checkpoint Manifest => manifest;
 
     public override JournalEntryType EntryType => JournalEntryType.Checkpoint;
 
@@ -23,8 +23,8 @@ internal sealed class RecordCheckpoint(CheckpointManifest manifest, IReadOnlyLis
     {
         foreach (var slice in manifest.AllSlices) context.Reference(slice);
         foreach (var run in runs) run.Put(context);
-        if (manifest.OpenRun is { } open && HistoryRow.Find(context) is { } history)
-            context.Put(HistoryRow.Key, (history with { SlicedBefore = open.Number }).ToValue());
+        if (manifest.OpenRunNumber is { } open && HistoryRow.Find(context) is { } history)
+            context.Put(HistoryRow.Key, (history with { SlicedBefore = open }).ToValue());
         context.Put(SystemRows.CheckpointKey(manifest.Position.Index), _payload);
     }
 }
@@ -40,7 +40,7 @@ internal sealed class ForgetCheckpoints : SystemMutation
 
     public override void Execute(MutationContext context)
     {
-        var manifests = CheckpointManifest.ReadAll(context);
+        var manifests = Checkpoint.ReadAll(context);
         if (manifests.Count < Kept) return;
         OldestKept = manifests[^Kept].Position.Index;
         foreach (var manifest in manifests.SkipLast(Kept))

@@ -35,8 +35,8 @@ internal sealed class CheckpointSchedule(
     private long _dueAt = -1;
     private long _journalBytes;
     private int _quietTicks;
-    private volatile CheckpointManifest? _last;
-    private volatile CheckpointManifest? _beforeLast;
+    private volatile Checkpoint? _last;
+    private volatile Checkpoint? _beforeLast;
     private volatile bool _failed;
     private long _rows;
     private ulong _index;
@@ -81,12 +81,12 @@ internal sealed class CheckpointSchedule(
     }
 
     /// <summary>Writes a checkpoint now. Null when another one is being written, or when this one failed.</summary>
-    public Task<CheckpointManifest?> RunAsync()
+    public Task<Checkpoint?> RunAsync()
     {
         lock (_gate)
         {
             if (!_running.IsCompleted || _stop.IsCancellationRequested)
-                return Task.FromResult<CheckpointManifest?>(null);
+                return Task.FromResult<Checkpoint?>(null);
             Volatile.Write(ref _dueAt, long.MaxValue);
             var task = Task.Run(WriteAsync);
             _running = task;
@@ -143,23 +143,23 @@ internal sealed class CheckpointSchedule(
         ? _journalBytes - kept.JournalBytes + (long)(_index - kept.Position.Index) * JournalFormat.BlockBytes
         : _journalBytes + (long)_index * JournalFormat.BlockBytes;
 
-    private bool IsMostlyDeleted(CheckpointManifest? kept) => kept?.Bytes >= options.CheckpointShrunkBytesMin && _rows < kept.Count / 2;
+    private bool IsMostlyDeleted(Checkpoint? kept) => kept?.Bytes >= options.CheckpointShrunkBytesMin && _rows < kept.Count / 2;
 
     private long FirstDue(IRowStore rows)
     {
         using var snapshot = rows.OpenSnapshot();
-        var manifests = CheckpointManifest.ReadAll(snapshot);
+        var manifests = Checkpoint.ReadAll(snapshot);
         if (manifests.Count > 1) _last = manifests[^2];
         return manifests.Count == 0 ? DistanceBytes : DueBehind(manifests[^1]);
     }
 
-    private long DueBehind(CheckpointManifest last)
+    private long DueBehind(Checkpoint last)
     {
         (_beforeLast, _last) = (_last, last);
         return last.JournalBytes + Math.Max(DistanceBytes, (long)(last.Bytes * options.CheckpointShare));
     }
 
-    private async Task<CheckpointManifest?> WriteAsync()
+    private async Task<Checkpoint?> WriteAsync()
     {
         _failed = true;
         try

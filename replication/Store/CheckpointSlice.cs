@@ -45,6 +45,16 @@ internal sealed class CheckpointSlice
 
     public void Clear() => Length = HeadBytes;
 
+    /// <summary>Reads a slice of rows or old values. Returns the row batch in it.</summary>
+    public static async ValueTask<(StoreOutcome Outcome, ReadOnlyMemory<byte> Batch)> ReadAsync(
+        SliceRef slice, ISliceStorage slices, CancellationToken cancellation)
+    {
+        var bytes = GC.AllocateUninitializedArray<byte>(slice.Length);
+        var outcome = await slices.ReadSliceAsync(slice, 0, bytes, cancellation);
+        if (outcome != StoreOutcome.Ok) return (outcome, default);
+        return TryRead(bytes, out var batch) ? (StoreOutcome.Ok, batch) : (StoreOutcome.Damaged, default);
+    }
+
     public static bool TryRead(ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> batch)
     {
         batch = default;

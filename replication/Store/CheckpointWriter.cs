@@ -14,7 +14,7 @@ namespace Gateway.Replication.Store;
 internal sealed class CheckpointWriter(IVolumeStore store, Func<IRowSnapshot> openRows, ISliceStorage slices, IJournal journal)
 {
     /// <summary>Ok when the checkpoint is recorded and committed. Otherwise the manifest is null.</summary>
-    public async Task<(StoreOutcome Outcome, CheckpointManifest? Manifest)> WriteAsync(CancellationToken cancellation)
+    public async Task<(StoreOutcome Outcome, Checkpoint? Manifest)> WriteAsync(CancellationToken cancellation)
     {
         var written = new List<SliceRef>();
         var (outcome, record) = await TryWriteSlicesAsync(written, cancellation);
@@ -59,9 +59,9 @@ internal sealed class CheckpointWriter(IVolumeStore store, Func<IRowSnapshot> op
         var (outcome, sum) = await WriteAsync(rows, written, cancellation);
         if (outcome != StoreOutcome.Ok) return (outcome, null);
         if (!snapshot.Confirms(sum)) return (StoreOutcome.Damaged, null);
-        if (written.Count > CheckpointManifest.SlicesMax) return (StoreOutcome.NoSpace, null);
+        if (written.Count > Checkpoint.SlicesMax) return (StoreOutcome.NoSpace, null);
 
-        var manifest = new CheckpointManifest(
+        var manifest = new Checkpoint(
             snapshot.Position, snapshot.Count, snapshot.SetHash, SystemRows.ReadClock(snapshot).JournalBytes,
             written.Sum(slice => (long)slice.Length), [.. written]);
         if (HistoryRow.Find(snapshot) is not { } history) return (outcome, new RecordCheckpoint(manifest, []));
@@ -74,7 +74,7 @@ internal sealed class CheckpointWriter(IVolumeStore store, Func<IRowSnapshot> op
             var first = written.Count;
             (outcome, _) = await WriteAsync(old, written, cancellation);
             runs.Add(new SlicedRun(run, written[first..]));
-            if (runs[^1].Slices.Count > CheckpointManifest.RunSlicesMax) outcome = StoreOutcome.NoSpace;
+            if (runs[^1].Slices.Count > Checkpoint.RunSlicesMax) outcome = StoreOutcome.NoSpace;
         }
 
         if (outcome != StoreOutcome.Ok) return (outcome, null);

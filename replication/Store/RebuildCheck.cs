@@ -14,22 +14,18 @@ namespace Gateway.Replication.Store;
 internal sealed class RebuildCheck(IRebuildSource source, int keysMax = 1 << 21)
 {
     /// <summary>What the rows of a checkpoint add up to. Null if a rebuild could not read it.</summary>
-    public async Task<RowSum?> AddUpAsync(CheckpointManifest checkpoint, CancellationToken cancellation)
+    public async Task<RowSum?> AddUpAsync(Checkpoint checkpoint, CancellationToken cancellation)
     {
         RowSum sum = default;
-        if (!await ReadAsync(checkpoint, rows => sum += RowSum.Of(new RowBatchReader(rows.Span)), cancellation)) return null;
-        foreach (var slice in checkpoint.OpenRun?.Slices ?? [])
-        {
-            if (await source.ReadRowsAsync(slice, cancellation) is null) return null;
-        }
-
-        return sum;
+        return await checkpoint.ReadRowsAsync(source.ReadRowsAsync, rows => sum += RowSum.Of(new RowBatchReader(rows.Span)), cancellation)
+            ? sum
+            : null;
     }
 
     /// <summary>Replays the journal. Null if something cannot be read.</summary>
     /// <param name="start">A checkpoint that adds up; null to begin with the first entry.</param>
     /// <returns>The sum behind the last entry, and the last entry for which the journal records a wrong one, or 0.</returns>
-    public async Task<(RowSum End, ulong WrongHashAt)?> ReplayAsync(CheckpointManifest? start, CancellationToken cancellation)
+    public async Task<(RowSum End, ulong WrongHashAt)?> ReplayAsync(Checkpoint? start, CancellationToken cancellation)
     {
         for (var parts = 1u; ; parts *= 4)
         {
@@ -38,23 +34,12 @@ internal sealed class RebuildCheck(IRebuildSource source, int keysMax = 1 << 21)
             {
                 replay.Begin(part);
                 if (!await source.ReadJournalAsync(replay.After, replay.NoteEntry, cancellation)) return null;
-                if (start is not null && !replay.IsOverfull && !await ReadAsync(start, replay.NoteRows, cancellation)) return null;
+                if (start is null || replay.IsOverfull) continue;
+                if (!await start.WithoutOldValues().ReadRowsAsync(source.ReadRowsAsync, replay.NoteRows, cancellation)) return null;
             }
 
             if (!replay.IsOverfull) return replay.Finish(start?.Sum ?? default);
         }
-    }
-
-    private async Task<bool> ReadAsync(CheckpointManifest checkpoint, Action<ReadOnlyMemory<byte>> note, CancellationToken cancellation)
-    {
-        foreach (var slice in checkpoint.Slices)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            if (await source.ReadRowsAsync(slice, cancellation) is not { } rows) return false;
-            note(rows);
-        }
-
-        return true;
     }
 
     private sealed class Replay(ulong after, uint parts, int keysMax)

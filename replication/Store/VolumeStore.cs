@@ -124,7 +124,7 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
         _slices.ReadSliceAsync(slice, offset, destination, cancellation);
 
     /// <summary>Writes a checkpoint now. Null when one is being written, or when the nodes do not accept it.</summary>
-    public Task<CheckpointManifest?> WriteCheckpointAsync() => _checkpoints.RunAsync();
+    public Task<Checkpoint?> WriteCheckpointAsync() => _checkpoints.RunAsync();
 
     internal ReleaseTally Released { get; }
 

@@ -17,12 +17,12 @@ internal sealed class CheckpointSearch(VolumePeers peers, IJournalReading journa
     /// </summary>
     /// <param name="oldest">The oldest base of the nodes' journals. Replay cannot start before it.</param>
     /// <returns>The checkpoints, and whether the journals of a majority were read to the end.</returns>
-    public async Task<(List<CheckpointManifest> Found, bool IsComplete)> FindAsync(LogBase oldest, CancellationToken cancellation)
+    public async Task<(List<Checkpoint> Found, bool IsComplete)> FindAsync(LogBase oldest, CancellationToken cancellation)
     {
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var reading = peers.Voters.Where(peer => peer.JournalUp)
             .ToDictionary(peer => ReadAsync(peer, oldest, enough.Token), peer => peer.Node);
-        var found = new SortedDictionary<ulong, CheckpointManifest>();
+        var found = new SortedDictionary<ulong, Checkpoint>();
         var answered = new HashSet<string>();
         while (reading.Count != 0 && !peers.Record.IsHeldByMajorities(answered.Contains))
         {
@@ -39,10 +39,10 @@ internal sealed class CheckpointSearch(VolumePeers peers, IJournalReading journa
     }
 
     // Finds all checkpoints in the journal of one node. The result is not complete if the node stopped answering.
-    private async Task<(List<CheckpointManifest> Found, bool IsComplete)> ReadAsync(
+    private async Task<(List<Checkpoint> Found, bool IsComplete)> ReadAsync(
         NodePeer peer, LogBase oldest, CancellationToken cancellation)
     {
-        var found = new List<CheckpointManifest>();
+        var found = new List<Checkpoint>();
         var from = oldest.Index + 1;
         while (await journal.ReadAsync(peer, from, cancellation) is { } reply)
         {
@@ -58,10 +58,10 @@ internal sealed class CheckpointSearch(VolumePeers peers, IJournalReading journa
         return (found, false);
     }
 
-    private static void Note(JournalEntry entry, LogBase oldest, List<CheckpointManifest> found)
+    private static void Note(JournalEntry entry, LogBase oldest, List<Checkpoint> found)
     {
         if (entry.Type != JournalEntryType.Checkpoint) return;
-        var manifest = CheckpointManifest.Read(entry.Payload.Span);
+        var manifest = Checkpoint.Read(entry.Payload.Span);
         if (manifest is not null && manifest.Position.Index >= oldest.Index) found.Add(manifest);
     }
 }

@@ -20,7 +20,7 @@ internal sealed class RowRebuild(CheckpointSearch search, ISliceStorage slices, 
     {
         var (found, isComplete) = await search.FindAsync(oldest, cancellation);
         var problem = isComplete ? "the nodes have none" : "too few nodes answer";
-        CheckpointManifest? wrong = null;
+        Checkpoint? wrong = null;
         foreach (var (at, manifest) in found.Index())
         {
             Log.Rebuilding(logger, manifest.Position.Index);
@@ -51,11 +51,11 @@ internal sealed class RowRebuild(CheckpointSearch search, ISliceStorage slices, 
     }
 
     private async Task<(StoreOutcome Outcome, bool HasWrongHash)> LoadAsync(
-        CheckpointManifest manifest, IRowStore rows, bool acceptsWrongHash, CancellationToken cancellation)
+        Checkpoint manifest, IRowStore rows, bool acceptsWrongHash, CancellationToken cancellation)
     {
         try
         {
-            return await CheckpointReader.RestoreAsync(manifest, slices, rows, acceptsWrongHash, cancellation);
+            return await manifest.RestoreAsync(slices, rows, acceptsWrongHash, cancellation);
         }
         catch (OperationCanceledException)
         {

@@ -26,7 +26,7 @@ internal sealed class TrayAdoption(RecoveredVolume recovered, VolumePeers peers,
     /// <returns>Also whether content of files has to wait for newer checkpoints.</returns>
     public (List<Tray> Rows, bool IsBlocked) Count(IRowReader rows, TrayCensus census)
     {
-        var checkpoints = CheckpointManifest.ReadAll(rows).SelectMany(manifest => manifest.AllSlices).ToList();
+        var checkpoints = Checkpoint.ReadAll(rows).SelectMany(manifest => manifest.AllSlices).ToList();
 
         // Ids only grow, so a checkpoint that is being written is not before this either.
         var first = checkpoints.Count == 0 ? default : checkpoints.Min(slice => TrayId.Of(slice.Id));

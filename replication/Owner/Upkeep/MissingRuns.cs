@@ -27,7 +27,7 @@ internal sealed class MissingRuns(IRowStore rows, ISliceStorage slices, ILogger 
             var parts = new List<ReadOnlyMemory<byte>>();
             foreach (var slice in run.Slices)
             {
-                var (outcome, part) = await CheckpointReader.ReadAsync(slice, slices, cancellation);
+                var (outcome, part) = await CheckpointSlice.ReadAsync(slice, slices, cancellation);
                 if (outcome == StoreOutcome.Ok) parts.Add(part);
                 else Log.HistoryNotLoaded(logger, run.Number, outcome);
             }

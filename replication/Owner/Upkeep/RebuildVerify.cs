@@ -65,24 +65,24 @@ internal sealed class RebuildVerify(ControlRecord record, VolumePeers peers, Vol
     }
 
     // Null if they do not add up.
-    private (AppliedPosition Position, RowSum Sum, List<CheckpointManifest> Checkpoints)? ReadOwnRows(CancellationToken cancellation)
+    private (AppliedPosition Position, RowSum Sum, List<Checkpoint> Checkpoints)? ReadOwnRows(CancellationToken cancellation)
     {
         using var rows = store.OpenSnapshot();
         var sum = RowSum.Read(rows, cancellation);
-        return rows.Confirms(sum) ? (rows.Position, sum, CheckpointManifest.ReadAll(rows)) : null;
+        return rows.Confirms(sum) ? (rows.Position, sum, Checkpoint.ReadAll(rows)) : null;
     }
 
-    private bool HasLaterCheckpoint(List<CheckpointManifest> known)
+    private bool HasLaterCheckpoint(List<Checkpoint> known)
     {
         using var rows = store.OpenSnapshot();
-        return !CheckpointManifest.ReadAll(rows).Select(kept => kept.Position).SequenceEqual(known.Select(kept => kept.Position));
+        return !Checkpoint.ReadAll(rows).Select(kept => kept.Position).SequenceEqual(known.Select(kept => kept.Position));
     }
 
     // Returns the newest one that a rebuild accepts.
-    private async Task<CheckpointManifest?> FindIntactAsync(
-        RebuildCheck check, List<CheckpointManifest> checkpoints, CancellationToken cancellation)
+    private async Task<Checkpoint?> FindIntactAsync(
+        RebuildCheck check, List<Checkpoint> checkpoints, CancellationToken cancellation)
     {
-        CheckpointManifest? intact = null;
+        Checkpoint? intact = null;
         foreach (var checkpoint in checkpoints)
         {
             var sum = await check.AddUpAsync(checkpoint, cancellation);
@@ -100,7 +100,7 @@ internal sealed class RebuildVerify(ControlRecord record, VolumePeers peers, Vol
         return intact;
     }
 
-    private async Task ReplayAsync(NodeRebuildSource source, CheckpointManifest? intact, RowSum own, CancellationToken cancellation)
+    private async Task ReplayAsync(NodeRebuildSource source, Checkpoint? intact, RowSum own, CancellationToken cancellation)
     {
         var start = await source.HasFirstEntryAsync(cancellation) ? null : intact;
         var check = new RebuildCheck(source);

@@ -18,10 +18,10 @@ internal sealed class RowVerify(Guid volume, VolumePeers peers, IVolumeStore sto
     public async Task<long> RunAsync(
         RowSelection rows, ulong commitIndex, Func<IReadOnlyList<SliceRef>, Task> compare, CancellationToken cancellation)
     {
-        CheckpointManifest? checkpoint;
-        using (var snapshot = store.OpenSnapshot()) checkpoint = CheckpointManifest.ReadAll(snapshot).LastOrDefault();
-        if (checkpoint is not null)
-            await compare(await new CheckpointPart(checkpoint, store).FindAsync(rows.Ranges, cancellation));
+        Checkpoint? checkpoint;
+        using (var snapshot = store.OpenSnapshot()) checkpoint = Checkpoint.ReadAll(snapshot).LastOrDefault();
+        var source = new NodeRebuildSource(peers, store, commitIndex, time);
+        if (checkpoint is not null) await compare(await checkpoint.FindSlicesAsync(rows.Ranges, source.ReadRowsAsync, cancellation));
 
         var journal = new TailReading(peers.Record, time);
         return await new JournalVerify(volume, [.. peers.Voters], journal, differences, time)

@@ -67,7 +67,7 @@ internal sealed class RunThinning(IRowStore rows, IVolumeStore store, ISliceStor
         {
             foreach (var slice in run.Slices)
             {
-                var (outcome, part) = await CheckpointReader.ReadAsync(slice, slices, cancellation);
+                var (outcome, part) = await CheckpointSlice.ReadAsync(slice, slices, cancellation);
                 if (outcome != StoreOutcome.Ok) return outcome == StoreOutcome.Damaged;
                 thinned.Add(part, earlier);
                 if (!thinned.IsWorthIt(bytes)) return true;

@@ -61,9 +61,9 @@ internal sealed class VolumeHost : IAsyncDisposable
     public Task<VerifyResult> VerifyAsync(IEnumerable<SliceRef>? only, CancellationToken cancellation) =>
         Owned.VerifyAsync(only, cancellation);
 
-    /// <inheritdoc cref="OwnedVolume.VerifyAsync(IEnumerable{SliceRef}, RowSelection, CancellationToken)"/>
+    /// <inheritdoc cref="OwnedVolume.VerifyAsync(IEnumerable{SliceRef}, RowSelection, VerifyProgress, CancellationToken)"/>
     public Task<VerifyResult> VerifyAsync(IEnumerable<SliceRef> slices, RowSelection rows, CancellationToken cancellation) =>
-        Owned.VerifyAsync(slices, rows, cancellation);
+        Owned.VerifyAsync(slices, rows, new VerifyProgress(), cancellation);
 
     /// <inheritdoc cref="OwnedVolume.Owed"/>
     public IReadOnlyList<OwedCopy> Owed => Owned.Owed;

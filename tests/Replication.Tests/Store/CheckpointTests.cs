@@ -26,11 +26,11 @@ public sealed class CheckpointTests
         volume.Journal.Stop(JournalStop.Fenced);
 
         var recorded = volume.Journal.Entries.Last(entry => entry.Type == JournalEntryType.Checkpoint);
-        var read = CheckpointManifest.Read(recorded.Payload.Span)!;
+        var read = Checkpoint.Read(recorded.Payload.Span)!;
         Assert.That(read.Position, Is.EqualTo(manifest!.Position));
         var rows = new MemoryRowStore();
         Assert.That(
-            await CheckpointReader.RestoreAsync(read, volume.Slices, rows, default), Is.EqualTo(StoreOutcome.Ok));
+            await read.RestoreAsync(volume.Slices, rows, default), Is.EqualTo(StoreOutcome.Ok));
         Assert.That((rows.Applied, rows.SetHash), Is.EqualTo((read.Position, read.SetHash)));
 
         var behind = volume.Journal.Entries.SkipWhile(entry => entry.Index <= read.Position.Index);
@@ -45,7 +45,7 @@ public sealed class CheckpointTests
     public async Task Two_generations_are_kept_and_the_journal_is_trimmed_behind_the_older()
     {
         await using var volume = await Volume.StartAsync(Options);
-        var manifests = new List<CheckpointManifest>();
+        var manifests = new List<Checkpoint>();
         for (byte round = 1; round <= 4; round++)
         {
             await volume.Execute(context => context.Put([1, round], new byte[100]));
@@ -54,11 +54,11 @@ public sealed class CheckpointTests
             Assert.That(volume.Journal.Trimmed, Is.EqualTo(older));
         }
 
-        var kept = manifests.TakeLast(2).SelectMany(manifest => manifest.Slices).ToArray();
+        var kept = manifests.TakeLast(2).SelectMany(manifest => manifest.AllSlices).ToArray();
         Assert.That(volume.Slices.Stored, Is.EquivalentTo(kept.Select(slice => slice.Id)));
         using var snapshot = volume.Store.OpenSnapshot();
         Assert.That(
-            CheckpointManifest.ReadAll(snapshot).Select(manifest => manifest.Position.Index),
+            Checkpoint.ReadAll(snapshot).Select(manifest => manifest.Position.Index),
             Is.EqualTo(manifests.TakeLast(2).Select(manifest => manifest.Position.Index)));
         var live = new SliceRef[16];
         Assert.That(live[..SystemRows.ReadLiveSlices(snapshot, null, live)], Is.EquivalentTo(kept));
@@ -166,10 +166,10 @@ public sealed class CheckpointTests
         await using var volume = await Volume.StartAsync(Options);
         await volume.Execute(context => context.Put([1], new byte[100]));
         var manifest = (await volume.Store.WriteCheckpointAsync())!;
-        volume.Slices.Corrupt(manifest.Slices[0].Id);
+        volume.Slices.Corrupt(manifest.AllSlices.First().Id);
         using var rows = new MemoryRowStore();
         Assert.That(
-            await CheckpointReader.RestoreAsync(manifest, volume.Slices, rows, default),
+            await manifest.RestoreAsync(volume.Slices, rows, default),
             Is.EqualTo(StoreOutcome.Damaged));
         Assert.That((rows.Count, rows.Applied), Is.EqualTo((0L, default(AppliedPosition))));
     }
@@ -191,12 +191,12 @@ public sealed class CheckpointTests
         }
 
         var manifest = (await volume.Store.WriteCheckpointAsync())!;
-        Assert.That(manifest.Slices, Has.Count.GreaterThan(3));
+        Assert.That(manifest.AllSlices.Count(), Is.GreaterThan(3));
         var directory = Directory.CreateTempSubdirectory("rows-").FullName;
         using (var rows = LmdbRowStore.Open(directory))
         {
             Assert.That(
-                await CheckpointReader.RestoreAsync(manifest, volume.Slices, rows, default),
+                await manifest.RestoreAsync(volume.Slices, rows, default),
                 Is.EqualTo(StoreOutcome.Ok));
         }
 
@@ -212,11 +212,11 @@ public sealed class CheckpointTests
         await volume.Store.ExecuteAsync(new SetHistory(1000, new RowKinds([1])));
         await volume.Execute(context => context.Put([1, 1], [1]));
         var manifest = (await volume.Store.WriteCheckpointAsync())!;
-        Assert.That(manifest.OpenRun?.Slices, Is.Not.Empty);
+        Assert.That(manifest.AllSlices.Except(manifest.WithoutOldValues().AllSlices), Is.Not.Empty);
         var directory = Directory.CreateTempSubdirectory("rows-").FullName;
         var rows = LmdbRowStore.Open(directory);
         using var slices = new DistantSlices(volume.Slices);
-        var restored = Task.Run(() => CheckpointReader.RestoreAsync(manifest, slices, rows, default).AsTask());
+        var restored = Task.Run(() => manifest.RestoreAsync(slices, rows, default).AsTask());
         await slices.AnswerAsync(restored).WaitAsync(TimeSpan.FromSeconds(20));
         Assert.That(await restored, Is.EqualTo(StoreOutcome.Ok));
 
@@ -232,18 +232,18 @@ public sealed class CheckpointTests
     {
         var slices = new[] { new SliceRef(new SliceId(1, 2), 3, 4), new SliceRef(new SliceId(1, 3), 5, 6) };
         var run = hasHistory ? new SlicedRun(8, slices[1..]) : null;
-        var manifest = new CheckpointManifest(new AppliedPosition(7, 1, 9), 10, 11, 12, 13, slices) { OpenRun = run };
+        var manifest = new Checkpoint(new AppliedPosition(7, 1, 9), 10, 11, 12, 13, slices) { OpenRun = run };
         var payload = manifest.ToPayload();
-        var read = CheckpointManifest.Read(payload)!;
-        Assert.That(read with { Slices = slices, OpenRun = run }, Is.EqualTo(manifest));
-        Assert.That(read.Slices, Is.EqualTo(slices));
-        Assert.That(read.OpenRun?.Slices, Is.EqualTo(run?.Slices));
+        var read = Checkpoint.Read(payload)!;
+        Assert.That((read.Position, read.Sum, read.JournalBytes, read.Bytes, read.OpenRunNumber), Is.EqualTo((manifest.Position, new RowSum(10, 11), 12L, 13L, run?.Number)));
+        Assert.That(read.WithoutOldValues().AllSlices, Is.EqualTo(slices));
+        Assert.That(read.AllSlices, Is.EqualTo(slices.Concat(run?.Slices ?? [])));
         for (var i = 0; i < payload.Length; i++)
         {
             payload[i] ^= 0x10;
-            Assert.That(CheckpointManifest.Read(payload), Is.Null, $"Byte {i}.");
+            Assert.That(Checkpoint.Read(payload), Is.Null, $"Byte {i}.");
             payload[i] ^= 0x10;
-            Assert.That(CheckpointManifest.Read(payload.AsSpan(0, i)), Is.Null, $"Cut at {i}.");
+            Assert.That(Checkpoint.Read(payload.AsSpan(0, i)), Is.Null, $"Cut at {i}.");
         }
     }
 

@@ -30,14 +30,14 @@ public sealed class RebuildCheckTests
         entries[at] = entries[at] with { Payload = (hash with { SetHash = 1 }).ToPayload() };
         Assert.That((await check.ReplayAsync(start, default))?.WrongHashAt, Is.EqualTo(hash.Index));
 
-        volume.Slices.Corrupt(checkpoint.Slices[0].Id);
+        volume.Slices.Corrupt(checkpoint.AllSlices.First().Id);
         Assert.That(await check.AddUpAsync(checkpoint, default), Is.Null);
     }
 
     private sealed class Source(Volume volume, List<JournalEntry> entries) : IRebuildSource
     {
         public async Task<ReadOnlyMemory<byte>?> ReadRowsAsync(SliceRef slice, CancellationToken cancellation) =>
-            await CheckpointReader.ReadAsync(slice, volume.Slices, cancellation) is (StoreOutcome.Ok, var rows) ? rows : (ReadOnlyMemory<byte>?)null;
+            await CheckpointSlice.ReadAsync(slice, volume.Slices, cancellation) is (StoreOutcome.Ok, var rows) ? rows : (ReadOnlyMemory<byte>?)null;
 
         public Task<bool> ReadJournalAsync(ulong after, Action<JournalEntry> note, CancellationToken cancellation)
         {

@@ -19,7 +19,7 @@ internal static class LeftoverCheck
             throw new ViolationException($"H3: run {runs[0].Number} is kept behind the floor");
 
         var needed = recorded.Rows.Values.Select(row => FileChange.SliceOf(row.Value)?.Id).OfType<SliceId>()
-            .Concat(CheckpointManifest.ReadAll(rows).SelectMany(manifest => manifest.AllSlices).Select(slice => slice.Id))
+            .Concat(Checkpoint.ReadAll(rows).SelectMany(manifest => manifest.AllSlices).Select(slice => slice.Id))
             .Concat(runs.SelectMany(run => run.Slices).Select(slice => slice.Id)).ToHashSet();
         var kept = new SliceRef[SlicesMax];
         if (SpilledRows.ReadSlices(rows, null, kept) > 0) throw new ViolationException($"H3: the journal keeps {kept[0]}, which the nodes have");

@@ -46,7 +46,7 @@ internal sealed class SimulatedGateway(int number, GatewayRows rows, int stateHa
     public void Loaded() => WholeSince = 0;
 
     /// <summary>Builds the rows from a checkpoint. False if it is gone meanwhile.</summary>
-    public bool Rebuild(CheckpointManifest manifest, SimulatedSlices slices)
+    public bool Rebuild(Checkpoint manifest, SimulatedSlices slices)
     {
         _standby.Replaced();
         AskedSince = Math.Max(AskedSince, rows.Applied.Index);
@@ -61,16 +61,15 @@ internal sealed class SimulatedGateway(int number, GatewayRows rows, int stateHa
         }
     }
 
-    private bool Restore(CheckpointManifest manifest, SimulatedSlices slices)
+    private bool Restore(Checkpoint manifest, SimulatedSlices slices)
     {
-        var restored = CheckpointReader.RestoreAsync(
-            rule == WrongRule.OpenRunLeftOut ? manifest with { OpenRun = null } : manifest, slices, rows, default);
+        var restored = (rule == WrongRule.OpenRunLeftOut ? manifest.WithoutOldValues() : manifest).RestoreAsync(slices, rows, default);
         if (Completed.Result(restored) != StoreOutcome.Ok) return false;
 
         // While there is no history, a checkpoint has no run. A new history begins with a new one.
         using var present = rows.OpenSnapshot();
         // Full runs from before may stay the only ones, if they are later.
-        WholeSince = Math.Max(WholeSince, manifest.OpenRun?.Number ?? Moment.FindPresent(present).Run + 1);
+        WholeSince = Math.Max(WholeSince, manifest.OpenRunNumber ?? Moment.FindPresent(present).Run + 1);
         return true;
     }
 }

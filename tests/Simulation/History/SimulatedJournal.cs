@@ -68,11 +68,11 @@ internal sealed class SimulatedJournal(FloorWatch floor) : IJournal
     }
 
     /// <summary>The manifests of the checkpoints that replay can follow, newest first.</summary>
-    public List<CheckpointManifest> FindCheckpoints() =>
+    public List<Checkpoint> FindCheckpoints() =>
     [
         .. _entries.Take((int)Committed).Skip((int)Base).Reverse()
             .Where(one => one.Entry.Type == JournalEntryType.Checkpoint)
-            .Select(one => CheckpointManifest.Read(one.Entry.Payload.Span)!)
+            .Select(one => Checkpoint.Read(one.Entry.Payload.Span)!)
             .Where(manifest => manifest.Position.Index >= Base),
     ];
 

@@ -365,8 +365,8 @@ public sealed class HistoryTests : IAsyncDisposable
             rows = NewRows(seed);
             if (manifest is not null)
             {
-                var read = CheckpointManifest.Read(manifest.Payload.Span)!;
-                Assert.That(await CheckpointReader.RestoreAsync(read, last.Slices, rows, default), Is.EqualTo(StoreOutcome.Ok));
+                var read = Checkpoint.Read(manifest.Payload.Span)!;
+                Assert.That(await read.RestoreAsync(last.Slices, rows, default), Is.EqualTo(StoreOutcome.Ok));
             }
         }
 

@@ -113,7 +113,7 @@ public sealed class RunThinningTests : IAsyncDisposable
         await last.Store.Stopped;
         var checkpoint = last.Journal.Entries.Last(entry => entry.Type == JournalEntryType.Checkpoint);
         var rows = new MemoryRowStore();
-        await CheckpointReader.RestoreAsync(CheckpointManifest.Read(checkpoint.Payload.Span)!, last.Slices, rows, default);
+        await Checkpoint.Read(checkpoint.Payload.Span)!.RestoreAsync(last.Slices, rows, default);
         await StartAsync(await Volume.StartAsync(
             epoch: last.Store.Epoch + 1, entries: last.Journal.Entries, rows: rows, slices: last.Slices, time: _time));
         await last.DisposeAsync();

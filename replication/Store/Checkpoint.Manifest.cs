@@ -6,26 +6,13 @@ using Gateway.Replication.Store.History;
 
 namespace Gateway.Replication.Store;
 
-/// <summary>
-/// What a checkpoint is made of: payload of the <see cref="Journal.JournalEntryType.Checkpoint"/> entry, and value of
-/// its system row.
-/// <code>
-/// version (1) | position: index, epoch, chain (24) | rows (8) | set hash (8) | journal bytes (8) | bytes (8)
-/// | slice count (4) | slices (24 each) [| open run (4) | slice count (4) | slices (24 each)] | CRC-32C of all before (4)
-/// </code>
-/// Version 2 has the old values of the run that was being written. Version 1 is written while the volume has no history.
-/// </summary>
-/// <param name="Position">The rows are those after this entry.</param>
-/// <param name="JournalBytes">Transaction payload bytes of the volume up to the position.</param>
-/// <param name="Bytes">Bytes of all slices.</param>
-/// <param name="Slices">The rows, in key order.</param>
-public sealed record CheckpointManifest(
-    AppliedPosition Position,
-    long Count,
-    ulong SetHash,
-    long JournalBytes,
-    long Bytes,
-    IReadOnlyList<SliceRef> Slices)
+// The manifest is the payload of the Checkpoint entry, and the value of its system row:
+//
+//   version (1) | position: index, epoch, chain (24) | rows (8) | set hash (8) | journal bytes (8) | bytes (8)
+//   | slice count (4) | slices (24 each) [| open run (4) | slice count (4) | slices (24 each)] | CRC-32C of all before (4)
+//
+// Version 2 has the old values of the run that was being written. Version 1 is written while the volume has no history.
+public sealed partial record Checkpoint
 {
     private const byte Version = 1;
     private const byte VersionWithRun = 2;
@@ -38,15 +25,6 @@ public sealed record CheckpointManifest(
 
     /// <summary>A run has 4 MiB, and what changed in its last second.</summary>
     internal const int RunSlicesMax = 256;
-
-    /// <summary>The run that was being written, or null without a history.</summary>
-    public SlicedRun? OpenRun { get; init; }
-
-    /// <summary>What the rows must add up to.</summary>
-    public RowSum Sum => new(Count, SetHash);
-
-    /// <summary>All slices that belong to the checkpoint.</summary>
-    public IEnumerable<SliceRef> AllSlices => OpenRun is { } run ? Slices.Concat(run.Slices) : Slices;
 
     public byte[] ToPayload()
     {
@@ -72,7 +50,7 @@ public sealed record CheckpointManifest(
     }
 
     /// <summary>Null when the bytes are not an intact manifest of a known version.</summary>
-    public static CheckpointManifest? Read(ReadOnlySpan<byte> payload)
+    public static Checkpoint? Read(ReadOnlySpan<byte> payload)
     {
         if (payload.Length < HeadBytes + CrcBytes || payload[0] is not (Version or VersionWithRun)) return null;
         var body = payload[..^CrcBytes];
@@ -91,7 +69,7 @@ public sealed record CheckpointManifest(
         }
 
         if (!rest.IsEmpty) return null;
-        return new CheckpointManifest(
+        return new Checkpoint(
             new AppliedPosition(
                 BinaryPrimitives.ReadUInt64LittleEndian(payload[1..]),
                 BinaryPrimitives.ReadUInt64LittleEndian(payload[9..]),
@@ -107,9 +85,9 @@ public sealed record CheckpointManifest(
     }
 
     /// <summary>The manifests kept as rows, oldest first.</summary>
-    public static List<CheckpointManifest> ReadAll(IRowReader rows)
+    public static List<Checkpoint> ReadAll(IRowReader rows)
     {
-        var manifests = new List<CheckpointManifest>();
+        var manifests = new List<Checkpoint>();
         using var cursor = rows.OpenCursor();
         for (var found = cursor.Seek(SystemRows.CheckpointPrefix); found; found = cursor.MoveNext())
         {
