@@ -267,6 +267,19 @@ public sealed class ConsoleActionTests : ConsoleFixture
     }
 
     [Test]
+    public async Task A_job_is_listed_with_its_result_and_can_be_undone()
+    {
+        await Nasgate.ShellAsync("nasgate file mkdir /undone; nasgate permission set /undone --write admin --replace --recursive; nasgate verify /undone");
+        await Console.GoAsync("Jobs");
+        await ConsolePage.PressAsync(Console.Row("recent jobs", "Verification").First, "Result");
+        await Expect(Console.Dialog).ToContainTextAsync("All replicas match");
+        await ConsolePage.PressAsync(Console.Dialog, "Close");
+
+        Assert.That(await Console.TryAsync(Console.Row("recent jobs", "Change of permissions").First, "Undo"), Does.Contain("Changed the permissions"));
+        Assert.That(await Nasgate.ShellAsync("nasgate permission show /undone"), Does.Not.Contain("write: admin"));
+    }
+
+    [Test]
     public async Task Volumes_are_made_verified_and_deleted()
     {
         await Console.GoAsync("Nodes");

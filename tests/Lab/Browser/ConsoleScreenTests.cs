@@ -10,7 +10,7 @@ namespace Gateway.Lab.Browser;
 public sealed class ConsoleScreenTests : ConsoleFixture
 {
     private static readonly string[] Screens =
-        ["Audit", "Files", "Snapshots", "Shares", "Users", "Domain", "Quotas", "Clients", "Machines", "Nodes", "Jobs", "Events", "Settings", "Overview"];
+        ["Audit", "Jobs", "Files", "Snapshots", "Shares", "Users", "Domain", "Quotas", "Clients", "Machines", "Nodes", "Events", "Settings", "Overview"];
 
     private SmbTarget _viewer = null!;
     private SmbSession _session = null!;
@@ -29,6 +29,9 @@ public sealed class ConsoleScreenTests : ConsoleFixture
             nasgate share set accounts --directory accounts --options encrypt --comment 'Invoices and payroll'
             nasgate snapshot create year-end
             nasgate file remove /offer.pdf
+            nasgate restore /photos --at year-end
+            nasgate permission set /accounts --write design --recursive
+            nasgate verify
             """);
         _session.WriteAll("minutes.txt", "changed"u8);
         _session.Ask(Smb2Command.Lock, Bodies.Lock(_session.CreateFile("budget.ods"), (0UL, 100UL, 0x12u))).Require(NtStatus.Success);
@@ -58,7 +61,7 @@ public sealed class ConsoleScreenTests : ConsoleFixture
     {
         await using var page = await OpenAsync(_viewer.User);
         string[] harmless = ["Download", "Download folder", "Copy", "Compare", "Restore", "Permissions", "People", "Minutes", "Day", "macOS", "Windows", "Linux", "system", "light", "dark"];
-        foreach (var screen in Screens[1..])
+        foreach (var screen in Screens[2..])
         {
             await page.GoAsync(screen);
             Assert.That((await page.Main.GetByRole(AriaRole.Button).AllInnerTextsAsync()).Except(harmless), Is.Empty, screen);

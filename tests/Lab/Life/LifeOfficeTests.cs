@@ -6,5 +6,5 @@ public sealed class LifeOfficeTests
 {
     [Test]
     public Task What_the_administrator_has_set_outlasts_a_recovery() =>
-        LifeFixture.FollowAsync("close-folders exclude-history spread snapshot recover exclude-history");
+        LifeFixture.FollowAsync("close-folders exclude-history spread interrupt-job snapshot recover exclude-history");
 }

@@ -1,6 +1,8 @@
+using System.Text.Json;
 using Gateway.Replication.Control;
 using Gateway.Replication.Nodes;
 using Gateway.Replication.Owner;
+using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Wire;
@@ -189,6 +191,7 @@ public sealed class VolumeFaultTests : IAsyncDisposable
         Assert.That(differences.Select(one => one.What), Is.All.EqualTo($"slice {lost.Id}"));
         Assert.That(differences.Select(one => one.Problem), Is.All.StartsWith("is damaged"));
         await TestCluster.UntilAsync(() => again.Status.Nodes.All(node => node.DamageFound > 0), "status counts it");
+        await RequireResumableAsync(again, lost);
 
         Assert.That(await again.Store.ExecuteAsync(new TestCluster.Free(lost)), Is.EqualTo(StoreOutcome.Ok));
         await TestCluster.UntilAsync(() => again.Status.Nodes.All(node => node.SliceCount == 1), "it is gone");
@@ -261,5 +264,18 @@ public sealed class VolumeFaultTests : IAsyncDisposable
         var request = new NodeConditionRequest(volume);
         while (_cluster[node].Requests.Condition(request).BaseIndex <= above)
             await Task.Delay(10, timeout.Token);
+    }
+
+    // A verification that is resumed behind the damaged slice reads only the other, and still names the first.
+    private static async Task RequireResumableAsync(VolumeHost host, SliceRef lost)
+    {
+        var first = new VerifyProgress();
+        await host.Owned.VerifyAsync([lost], null, first, default);
+        var second = new VerifyProgress(JsonSerializer.Deserialize<VerifyPosition>(JsonSerializer.Serialize(first.Position)));
+
+        var result = await host.Owned.VerifyAsync(null, null, second, default);
+
+        Assert.That((result.SlicesChecked, result.Differences.Count, second.Done, second.Total), Is.EqualTo((2L, 3, 600_000L, 600_000L)));
+        Assert.That(result.Unreadable, Is.EqualTo([lost.Id]));
     }
 }

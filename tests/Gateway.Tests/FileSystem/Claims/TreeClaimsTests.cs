@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Claims;
+using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 using Gateway.Tests.FileSystem.History;
@@ -44,6 +45,20 @@ public sealed class TreeClaimsTests : HistoryFixture
         Assert.That(step, Is.GreaterThan(7));
         Assert.That(Store.LiveSlices(), Is.EqualTo(slices));
         Assert.That(Tree.Quotas.Verify(default), Is.Empty);
+    }
+
+    [Test]
+    public async Task A_cancelled_copy_leaves_nothing_behind([Range(0, 3)] int mutations)
+    {
+        await FillSourceAsync();
+        CancelJobAfter(mutations);
+
+        await Assert.ThatAsync(() => AddAsync("clone", Clone), Fails.With(ErrorCode.Conflict, "cancelled"));
+        Assert.That((Table.List("", 9).Count, Tree.History!.Snapshots.List().Count), Is.EqualTo((1, 0)));
+
+        await AddAsync("clone", Clone);
+        await RequireCopyAsync("clone");
+        Assert.That(Tree.Jobs.List() is [{ State: JobState.Done, Done: Files + 4, Path: "/claims/clone" }, { State: JobState.Cancelled }]);
     }
 
     [Test]

@@ -54,6 +54,16 @@ public abstract class HistoryFixture : TreeFixture
     private protected Task<RestoreResult> RestoreAsync(RestoreOrder order, TimeSpan? step = null) =>
         TickUntilAsync(Tree.History!.Restore.RunAsync(order, CancellationToken.None), step);
 
+    /// <summary>Cancels the newest job when it has made so many mutations since its record was written.</summary>
+    protected void CancelJobAfter(int mutations) => Store.Interfere = call =>
+    {
+        if (call != StoreCall.Execute || Tree.Jobs.List() is not [{ Ended: null } job, ..] || mutations-- > 0) return null;
+
+        Store.Interfere = null;
+        Tree.Jobs.CancelAsync(job).GetAwaiter().GetResult();
+        return null;
+    };
+
     /// <summary>For operations that wait for the next second.</summary>
     protected async Task<T> TickUntilAsync<T>(Task<T> waiting, TimeSpan? step = null)
     {

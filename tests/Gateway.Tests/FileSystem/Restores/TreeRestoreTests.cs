@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Restores;
 using Gateway.Replication.Store;
 using Gateway.Tests.FileSystem.Quotas;
@@ -326,8 +327,30 @@ public sealed class TreeRestoreTests : QuotaFixture
         Assert.That((await DescribeAsync(Tree.Root), await CountInodesAsync()), Is.EqualTo((before, count)));
         Assert.That(Tree.Quotas.List().Select(one => Tree.Paths.TextOf(one.Id.Number)), Is.EqualTo(["/team/plans"]));
         Assert.That(Tree.History!.Restore.TakeResumed(), Has.Property("Status").EqualTo(FileStatus.Ok).And.Property("Undo").EqualTo(killed.Undo));
+        Assert.That(Tree.Jobs.List().Single().State, Is.EqualTo(JobState.Done));
         await RestoreAsync("/", killed.Undo);
         Assert.That(await DescribeAsync(Tree.Root), Is.EqualTo(spoiled));
+    }
+
+    [Test]
+    public async Task A_cancelled_restore_can_be_repeated_or_undone([Range(0, 2)] int mutations, [Values] bool isUndone)
+    {
+        var team = await MakeTeamAsync();
+        for (var i = 0; i < 500; i++) await CreateAsync(Tree.Root, $"file-{i}");
+        var (then, before) = (Later(), await DescribeAsync(Tree.Root));
+        for (var i = 0; i < 500; i++) await MoveAsync(Tree.Root, $"file-{i}", team, $"locked-{i}");
+        await MoveAsync(team, "plans", Tree.Root, "moved");
+        await ChmodAsync(team, 0x1FF);
+        var spoiled = await DescribeAsync(Tree.Root);
+
+        CancelJobAfter(mutations);
+        var cancelled = await RestoreAsync("/", then);
+        await SettleAsync();
+        Assert.That((cancelled.Status, Tree.Jobs.List().Single().State), Is.EqualTo((FileStatus.Cancelled, JobState.Cancelled)));
+        Assert.That(Tree.Jobs.List().Single().Total, Is.InRange(1000, 1020));
+
+        await RestoreAsync("/", isUndone ? cancelled.Undo : then);
+        Assert.That(await DescribeAsync(Tree.Root), Is.EqualTo(isUndone ? spoiled : before));
     }
 
     [Test]

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Gateway.Lab.Life.Steps;
 
 /// <summary>Machines are switched off and on, and their clocks are set.</summary>
@@ -12,6 +14,7 @@ internal sealed class PowerSteps(ClusterLife life)
     public IEnumerable<LifeStep> All =>
     [
         new("cut-power", CutPowerAsync),
+        new("interrupt-job", InterruptJobAsync),
         new("restart-all", RestartAllAsync),
         new("maintenance", MaintainAsync),
         new("move", MoveAsync) { SuitsOlderVersion = true },
@@ -25,6 +28,23 @@ internal sealed class PowerSteps(ClusterLife life)
         life.Site.PowerOff(machine);
         await life.EndureAsync();
         life.Site.PowerOn(machine);
+    }
+
+    private async Task InterruptJobAsync()
+    {
+        var owner = await life.Administrator.OwnerAsync();
+        var before = NewestOf(await AwaitJobsAsync("the jobs are listed", _ => true));
+        using var verifying = life.Site.Lab.Start(owner.Number, "verify");
+        await AwaitJobsAsync("the verification has begun", jobs => NewestOf(jobs) > before);
+        await verifying.KillAsync();
+        life.Site.PowerOff(owner);
+        await life.EndureAsync();
+        await AwaitJobsAsync("the next owner has ended it", jobs =>
+            NewestOf(jobs) > before && jobs.GetProperty("items")[0].GetProperty("verify").ValueKind == JsonValueKind.Object);
+        life.Site.PowerOn(owner);
+
+        Task<JsonElement> AwaitJobsAsync(string what, Func<JsonElement, bool> holds) => life.Administrator.AwaitAsync(what, ["job", "list"], holds);
+        static long NewestOf(JsonElement jobs) => jobs.GetProperty("items").EnumerateArray().Select(job => job.GetProperty("id").GetInt64()).FirstOrDefault();
     }
 
     private Task RestartAllAsync()
