@@ -75,7 +75,9 @@ export function Shell() {
     main.current?.focus({ preventScroll: true });
     scrollTo(0, 0);
   }, [title]);
-  const entries = pages.filter((page) => ((page.Page !== Audit && page.Page !== Jobs) || may("operator")) && (page.Page !== Account || isUser()));
+  const entries = pages.filter(
+    (page) => ((page.Page !== Audit && page.Page !== Jobs) || may("operator")) && (page.Page !== Account || isUser()),
+  );
   const remedies = (of: Advised) => cluster && volume && <Remedies of={of} here={title} cluster={cluster} volume={volume} />;
   return (
     <div class="shell">

@@ -31,7 +31,8 @@ const Differences = ({ of }: { of: Api["VerifyReport"] }) => (
 export const verify = (volume: string) =>
   action({
     title: `Verify ${volume}`,
-    intro: "Reads every replica of every file and recounts quota usage. This can take hours. The page Jobs shows the progress and the result.",
+    intro:
+      "Reads every replica of every file and recounts quota usage. This can take hours. The page Jobs shows the progress and the result.",
     verb: "Verify",
     command: () => command("verify"),
     run: async () => <Differences of={await ask(url`POST volumes/${volume}/verify`)} />,
