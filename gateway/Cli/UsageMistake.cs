@@ -21,7 +21,7 @@ internal static class UsageMistake
 
     /// <summary>Null if the command line can be run.</summary>
     public static string? Of(ParseResult parse) =>
-        UnknownCommand(parse) ?? UnknownOption(parse) ?? (parse.Errors.Count == 0 ? null : Explain(parse));
+        UnknownCommand(parse) ?? UnknownOption(parse) ?? (parse.Errors.Count == 0 ? MissingValue(parse, isOfList: true) : Explain(parse));
 
     private static string? UnknownCommand(ParseResult parse)
     {
@@ -87,8 +87,11 @@ internal static class UsageMistake
     }
 
     /// <summary>The parser takes the next option as the value, and then complains about the value of that one.</summary>
-    private static string? MissingValue(ParseResult parse) => parse.CommandResult.Children.OfType<OptionResult>()
-        .Where(given => given.Tokens.Any(token => parse.CommandResult.Command.Options.Any(option => option.Name == token.Value)))
+    /// <param name="isOfList">Only lists of names count. Another value, such as a comment, may look like an option.</param>
+    private static string? MissingValue(ParseResult parse, bool isOfList = false) => parse.CommandResult.Children.OfType<OptionResult>()
+        .Where(given => !isOfList || given.Option.HelpName == "NAME,…")
+        .Where(given => given is { Implicit: false, Tokens: [], Option.Arity.MinimumNumberOfValues: > 0 }
+            || given.Tokens.Any(token => parse.CommandResult.Command.Options.Any(option => option.Name == token.Value)))
         .Select(given => $"{given.Option.Name} needs a value: {given.Option.Description}").FirstOrDefault();
 
     /// <summary>The parser's own messages name a type of the runtime, or take several lines.</summary>

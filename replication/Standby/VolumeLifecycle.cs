@@ -105,6 +105,9 @@ public sealed class VolumeLifecycle : IAsyncDisposable
     public Task<MoveOutcome> MoveOnceAsync(string gateway, CancellationToken cancellation) =>
         NewMove(isOnce: true).RunAsync(gateway, cancellation);
 
+    /// <summary>Clears the preferred gateway, also of the volume that this one follows. False if it was changed meanwhile.</summary>
+    public Task<bool> TryUnpinAsync(CancellationToken cancellation) => NewMove().TryClearAsync(cancellation);
+
     /// <summary>
     /// For a drill: leaves the volume as if this process had crashed. Nothing is flushed, released or announced, and this
     /// gateway waits before it tries to own the volume again, so that others can take it over. Completes when the volume is no longer

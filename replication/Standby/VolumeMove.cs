@@ -59,6 +59,17 @@ internal sealed class VolumeMove(IControlPlane control, string volume, TimeProvi
         return isMoved ? MoveOutcome.Moved : MoveOutcome.NotTaken;
     }
 
+    public async Task<bool> TryClearAsync(CancellationToken cancellation)
+    {
+        foreach (var key in new[] { volume, Leader }.OfType<string>().Select(VolumeKeys.PlacementOf))
+        {
+            if (await control.ReadAsync(key, cancellation) is { } wish && !await control.DeleteAsync(key, wish.Version, cancellation))
+                return false;
+        }
+
+        return true;
+    }
+
     private async Task<MoveOutcome?> FindObstacleAsync(string gateway, CancellationToken cancellation)
     {
         var standby = await ReadAsync<StandbyPresence>(VolumeKeys.StandbyOf(volume, gateway), cancellation);

@@ -1,4 +1,6 @@
 using System.Text;
+using Gateway.Administration.Api.Resources;
+using Gateway.Administration.Api.Transport;
 using Gateway.Administration.Operations;
 using Gateway.Cluster.Reports;
 using Gateway.Settings;
@@ -11,17 +13,21 @@ namespace Gateway.Cli.Calls;
 /// </summary>
 internal static class Reports
 {
-    /// <summary>The volumes as their owners see them after a login, or as text in a pod; otherwise as the local gateway does.</summary>
+    /// <summary>The volumes as their owners see them after a login, and otherwise as the local gateway does.</summary>
     public static async Task<StatusReport> GetStatusAsync(Invocation run) =>
         await TryGetStatusAsync(run) ?? await UnversionedClient.GetStatusAsync(await FindPortAsync(run), run.Stop);
 
-    /// <summary>The same, with the machines if the cluster has any and the caller has credentials.</summary>
-    public static async Task<StatusReport> GetWholeStatusAsync(Invocation run) => await TryGetStatusAsync(run) switch
+    /// <summary>The same with the machines, if the cluster has any, and the reports of all gateways. Both need credentials.</summary>
+    public static async Task<(StatusReport Own, Gathered<GatewayReport>? All)> GetWholeStatusAsync(Invocation run)
     {
-        null => await UnversionedClient.GetStatusAsync(await FindPortAsync(run), run.Stop),
-        { Machine: null } status => status,
-        var status => status with { Machines = (await run.AskAsync<StatusReport>($"GET status?machines=true")).Machines },
-    };
+        if (await TryGetStatusAsync(run) is not { } status)
+            return (await UnversionedClient.GetStatusAsync(await FindPortAsync(run), run.Stop), null);
+
+        // Both wait for a gateway that hangs.
+        var all = run.AskAsync<Gathered<GatewayReport>>($"GET gateways");
+        var machines = status.Machine is null ? null : (await run.AskAsync<StatusReport>($"GET status?machines=true")).Machines;
+        return (status with { Machines = machines }, await all);
+    }
 
     /// <summary>The owners' views of the volumes that the status shows as a standby. None for a caller without credentials.</summary>
     public static async Task<IReadOnlyList<VolumeReport>> GetOwnedAsync(Invocation run, StatusReport status)
@@ -62,10 +68,7 @@ internal static class Reports
         try
         {
             var status = await run.AskAsync<StatusReport>($"GET status");
-
-            // "kubectl exec deploy/…" reaches any pod. Scripts still get the role of that one.
-            var isOwnView = run.IsLocal && (status.Pod is null || run.IsJson);
-            return isOwnView ? status : status with { Volumes = await run.AskAsync<List<VolumeReport>>($"GET volumes") };
+            return run.IsLocal ? status : status with { Volumes = await run.AskAsync<List<VolumeReport>>($"GET volumes") };
         }
         catch (OperationException error) when (error.Code == ErrorCode.Unauthenticated && run.IsLocal)
         {

@@ -3,7 +3,9 @@ using System.Globalization;
 using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.Cluster.Reports;
 using Gateway.Settings;
+using Spectre.Console;
 
 namespace Gateway.Cli.Deployment;
 
@@ -22,10 +24,14 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
     {
         new VolumeAddCommand(verbs, common, environment).Add(), new VolumeEnsureCommand(verbs).Ensure(),
         verbs.Make("list", "List the volumes with their gateways, space and mount addresses", [verbs.Json], ListAsync),
-        verbs.Make("show", "Show a volume and its nodes", [_volume, verbs.Json], run => VolumeDisplay.ShowAsync(run, run.Get(_volume))),
+        verbs.Make("show", "Show a volume and its nodes", [_volume, verbs.Json], ShowAsync),
         new LayoutCommands(verbs).Set(),
         verbs.Make("remove", "Delete a volume and all its files, on all nodes", [_volume, _yes, _force, verbs.Json], RemoveAsync),
         verbs.Make("move", "Move a volume to another gateway while clients keep working", [_volume, _to, verbs.Json], MoveAsync),
+        verbs.Change(
+            "unpin", "Clear the preferred gateway that a move has set", [_volume],
+            run => run.SendAsync($"DELETE volumes/{run.Get(_volume)}/preferred-gateway"),
+            run => $"Volume {run.Get(_volume)} has no preferred gateway. It stays where it is."),
         verbs.Make("stop", "Close a volume to all clients, and keep its files", [_volume, _forceStop, verbs.Json], StopAsync),
         verbs.Make("start", "Open a stopped volume to its clients again", [_volume, verbs.Json], StartAsync),
         verbs.Make("mounts", "Show how to mount a volume on each operating system", [_volume, verbs.Json], run =>
@@ -38,6 +44,32 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
         run.Show(
             volumes.Select(volume => volume.ForJson).ToList(),
             console => VolumeTables.Write(console, [.. volumes.Select(volume => volume.ForText)]));
+    }
+
+    private async Task ShowAsync(Invocation run)
+    {
+        var name = run.Get(_volume);
+        if (run.IsJson)
+        {
+            Output.WriteJson(Pick((await Reports.ListVolumesAsync(run)).Select(views => views.ForJson)));
+            return;
+        }
+
+        var (own, all) = await Reports.GetWholeStatusAsync(run);
+        var cluster = all is null ? ClusterStatus.Of(own) : ClusterStatus.Of(all.Items, all.Silent);
+        var volume = Pick(cluster.Volumes);
+        var directories = await LayoutCommands.DescribeDirectoriesAsync(run, volume);
+        run.Show(volume, console =>
+        {
+            StatusTables.Write(console, volume, cluster.ViewsOf(name));
+            foreach (var line in directories) console.WriteLine(PlainText.Of(line));
+
+            // The layout says what content and journal survive. The volume also needs etcd and a gateway.
+            if (own.Machines is { } machines) MachineTables.WriteSummary(console, machines);
+        });
+
+        VolumeReport Pick(IEnumerable<VolumeReport> volumes) =>
+            volumes.FirstOrDefault(one => one.Name == name) ?? throw OperationException.NotFound("volume", name);
     }
 
     private async Task MoveAsync(Invocation run)

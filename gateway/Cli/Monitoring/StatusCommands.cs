@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Text.Json;
+using Gateway.Administration.Api;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 
@@ -17,9 +19,11 @@ internal sealed class StatusCommands(Verbs verbs)
 
     public Command Status() => verbs.Make("status", "Show the state of volumes and nodes, clients and rates", [verbs.Json], async run =>
     {
-        var report = await Reports.GetWholeStatusAsync(run);
-        var owned = run.IsJson ? [] : await Reports.GetOwnedAsync(run, report);
-        run.Show(report, console => StatusTables.Write(console, report, owned));
+        var (own, all) = await Reports.GetWholeStatusAsync(run);
+        var cluster = all is null ? null : ClusterStatus.Of(all.Items, all.Silent);
+        var json = JsonSerializer.SerializeToNode(own, ApiJson.Options)!;
+        if (cluster is not null) json["cluster"] = JsonSerializer.SerializeToNode(cluster, ApiJson.Options);
+        run.Show(json, console => StatusTables.Write(console, own, cluster));
     });
 
     public Command Verify() =>

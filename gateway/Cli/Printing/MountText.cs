@@ -30,8 +30,11 @@ internal static class MountText
         if (volume.Waits.Length > 0 || !HostPort.TryParse(volume.Address ?? "", out var place)) return [];
 
         var hasLocks = MountCommand.SharesLocks(place, volume.HasPortmap == true);
-        var lines = volume.Exports.Select(path => MountCommand.Nfs(place, path, hasLocks, volume.ProtectedExports)).ToList();
+        var lines = volume.Exports.Except(volume.ClosedExports ?? [])
+            .Select(path => MountCommand.Nfs(place, path, hasLocks, volume.ProtectedExports)).ToList();
         if (hasLocks && lines.Count > 0) lines.Add(MountCommand.LockHint);
+        if (volume.ClosedExports is { } closed)
+            lines.Add($"{string.Join(", ", closed)} cannot be mounted over NFS at {place.Host}; see nasgate export list");
         return lines;
     }
 }

@@ -8,25 +8,32 @@ namespace Gateway.Cli.Printing;
 /// <summary>Prints the status as text.</summary>
 internal static class StatusTables
 {
-    /// <param name="owned">The volumes as their owners see them, as far as those have answered.</param>
-    public static void Write(IAnsiConsole console, StatusReport report, IReadOnlyList<VolumeReport>? owned = null)
+    /// <param name="report">Of the gateway that was asked. Only what all gateways report alike is taken from it.</param>
+    public static void Write(IAnsiConsole console, StatusReport report, ClusterStatus? cluster = null)
     {
-        console.Print($"cluster {report.ClusterId}, up {TimeSpan.FromSeconds((long)report.UptimeSeconds):g}");
-        foreach (var line in VersionText.Lines(report.Processes ?? [])) console.WriteLine(PlainText.Of(line));
+        cluster ??= ClusterStatus.Of(report);
+        var all = cluster.Gateways.Select(gateway => gateway.Status).ToList();
+        console.Print($"cluster {report.ClusterId}, up {TimeSpan.FromSeconds((long)all.Max(one => one.UptimeSeconds)):g}");
+        foreach (var line in VersionText.Lines(all[0].Processes ?? [])) console.WriteLine(PlainText.Of(line));
         if (report.Machines is { } machines) MachineTables.WriteSummary(console, machines);
-        foreach (var certificate in report.Certificates) Write(console, certificate);
-        foreach (var volume in report.Volumes) Write(console, volume, owned?.FirstOrDefault(one => one.Name == volume.Name));
-        console.Print($"clients: {report.Clients.Connections} connections, {report.Clients.Mounts.Count} mounts");
-        console.Print($"rates:   {report.Rates.Requests:N0} requests/s");
-        console.Print($"         read {Size(report.Rates.ReadBytes)}/s, written {Size(report.Rates.WrittenBytes)}/s");
-        if (report.EncryptionAtRest is { } disks) console.WriteLine(PlainText.Of(EncryptionText.Line(disks)));
+        if (cluster.Silent.Count > 0) console.Print($"[yellow]no report from gateway {string.Join(", ", cluster.Silent)}[/]");
+        foreach (var one in all.SelectMany(one => one.Certificates).DistinctBy(one => (one.Role, one.Name, one.State))) Write(console, one);
+        foreach (var volume in cluster.Volumes) Write(console, volume, cluster.ViewsOf(volume.Name));
+        console.Print($"clients: {cluster.Clients.Connections} connections, {cluster.Clients.Mounts.Count} mounts");
+        console.Print($"rates:   {cluster.Rates.Requests:N0} requests/s");
+        console.Print($"         read {Size(cluster.Rates.ReadBytes)}/s, written {Size(cluster.Rates.WrittenBytes)}/s");
+        if (all[0].EncryptionAtRest is { } disks) console.WriteLine(PlainText.Of(EncryptionText.Line(disks)));
+        foreach (var gateway in cluster.Gateways) WriteLoops(console, gateway.Status, all.Count > 1 ? $"gateway {gateway.Name} " : "");
+    }
 
+    private static void WriteLoops(IAnsiConsole console, StatusReport report, string subject)
+    {
         // Without etcd, dozens of loops fail for one reason.
         foreach (var alike in report.Loops?.Where(loop => loop.FailingSince is not null).GroupBy(loop => loop.LastError ?? "") ?? [])
         {
             var (first, others) = (alike.MinBy(loop => loop.FailingSince)!, alike.Count() - 1);
             var more = others == 0 ? "" : $", nor do {CountText.Format(others, "other task")},";
-            console.Print($"[yellow]cannot {first.Name}{more} since {first.FailingSince:u}:[/] {alike.Key}");
+            console.Print($"[yellow]{subject}cannot {first.Name}{more} since {first.FailingSince:u}:[/] {alike.Key}");
         }
     }
 
@@ -47,14 +54,13 @@ internal static class StatusTables
         }
     }
 
-    /// <param name="own">The volume as the gateway that was asked sees it.</param>
-    /// <param name="owned">The view of its owner, if that is another gateway and has answered.</param>
-    public static void Write(IAnsiConsole console, VolumeReport own, VolumeReport? owned = null)
+    /// <param name="volume">As its owner sees it, if that has answered.</param>
+    /// <param name="views">Those of all gateways that have answered.</param>
+    public static void Write(IAnsiConsole console, VolumeReport volume, IReadOnlyList<VolumeReport>? views = null)
     {
-        var volume = own.Role == "owner" ? own : owned ?? own;
         console.Print($"volume {volume.Name}: {(volume.IsStopped ? "stopped" : volume.State)}, epoch {volume.Epoch}");
         var isHere = volume.Role == "owner";
-        WriteRole(console, own, owned);
+        WriteRoles(console, volume, views ?? [volume]);
         if (volume.Waits.Length > 0) console.Print($"  [red]not served[/], waiting for {volume.Waits}");
         var access = volume.IsStopped
             ? [$"closed to clients; to open it: nasgate volume start {volume.Name}"]
@@ -71,16 +77,24 @@ internal static class StatusTables
             console.Print($"{node.Id} is unreachable ({node.Problem})");
     }
 
-    private static void WriteRole(IAnsiConsole console, VolumeReport own, VolumeReport? owned)
+    private static void WriteRoles(IAnsiConsole console, VolumeReport volume, IReadOnlyList<VolumeReport> views)
     {
-        if (own.Obstacle is { } obstacle) console.Print($"  [yellow]this gateway {obstacle}[/]");
-        if (own.Role == "owner" || (owned?.Gateway ?? own.Owner) is not { } owner) return;
+        var isOwned = volume.Role == "owner";
+        if (isOwned && views.Count > 1) console.Print($"  gateway {volume.Gateway} serves it");
+        else if (!isOwned && volume.Owner is { } owner)
+            console.Print($"  gateway {owner} serves it, and gave no report: the nodes are shown as {volume.Gateway} sees them");
+        foreach (var view in views)
+        {
+            if (view.Obstacle is { } obstacle) console.Print($"  [yellow]gateway {view.Gateway} {obstacle}[/]");
+            if (view.Role != "standby" || volume.Waits.Length > 0) continue;
 
-        console.Print($"  gateway {owner} serves it; this one is a standby, {own.BehindEntries} entries behind");
-        if (owned is null) console.WriteLine("  no report from that gateway: the nodes are shown as this one sees them");
-        var unreached = own.Nodes.Where(node => !node.IsReached() && owned?.Nodes.Any(one => one.Id == node.Id && one.IsReached()) == true);
-        foreach (var node in unreached) console.Print($"  [yellow]this gateway cannot reach node {node.Id}[/]");
+            console.Print($"  gateway {view.Gateway} is a standby, {view.BehindEntries} entries behind");
+            foreach (var node in ListReached(volume).Intersect(view.Nodes.Select(node => node.Id)).Except(ListReached(view)))
+                console.Print($"  [yellow]gateway {view.Gateway} cannot reach node {node}[/]");
+        }
     }
+
+    private static IEnumerable<string> ListReached(VolumeReport view) => view.Nodes.Where(node => node.IsReached()).Select(node => node.Id);
 
     private static string DescribeCause(string cause) => cause switch
     {

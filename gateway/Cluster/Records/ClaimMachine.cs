@@ -5,7 +5,7 @@ namespace Gateway.Cluster.Records;
 /// <summary>A machine that may mount all claims, as root.</summary>
 /// <param name="Name">The name of its Node in Kubernetes.</param>
 /// <param name="HostName">The name under which it takes NLM locks.</param>
-/// <param name="Addresses">Empty while it is being removed: it is no longer admitted, but may still have locks.</param>
+/// <param name="Addresses">Its IP addresses. Empty while it is being removed: it is no longer admitted, but may still have locks.</param>
 internal sealed record ClaimMachine(string Name, string HostName, IReadOnlyList<string> Addresses)
 {
     public const int AddressesMax = 32;

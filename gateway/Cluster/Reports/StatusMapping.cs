@@ -23,6 +23,7 @@ internal static partial class StatusMapping
     [MapPropertyFromSource(nameof(VolumeReport.DamageRepaired), Use = nameof(DamageRepairedIn))]
     [MapperIgnoreTarget(nameof(VolumeReport.Address))]
     [MapperIgnoreTarget(nameof(VolumeReport.Exports))]
+    [MapperIgnoreTarget(nameof(VolumeReport.ClosedExports))]
     [MapperIgnoreTarget(nameof(VolumeReport.ProtectedExports))]
     [MapperIgnoreTarget(nameof(VolumeReport.HasPortmap))]
     [MapperIgnoreTarget(nameof(VolumeReport.IsStopped))]

@@ -37,6 +37,10 @@ internal sealed record VolumeReport
     /// <summary>The paths that NFS clients mount.</summary>
     public IReadOnlyList<string> Exports { get; init; } = [];
 
+    /// <summary>The exports that admit no client at the address. Absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? ClosedExports { get; init => field = value is [] ? null : value; }
+
     /// <summary>The exports that need Kerberos or TLS.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ProtectedExport>? ProtectedExports { get; init => field = value is [] ? null : value; }

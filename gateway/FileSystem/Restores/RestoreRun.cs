@@ -39,7 +39,8 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
         return status == FileStatus.Ok ? await _quotas.HandOverAsync(cancellation) : status;
     }
 
-    private async Task<FileStatus> ForEachStepAsync(Func<RestoreStep, ValueTask<FileStatus>> take, bool counts, CancellationToken cancellation)
+    private async Task<FileStatus> ForEachStepAsync(
+        Func<RestoreStep, ValueTask<FileStatus>> take, bool counts, CancellationToken cancellation)
     {
         var outcome = tree.Store.OpenHistory(job.Moment, out var opened);
         using var past = opened;

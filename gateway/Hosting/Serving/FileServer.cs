@@ -4,6 +4,7 @@ using Gateway.Cluster.Records;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Trees;
 using Gateway.Identity.Users;
+using Gateway.Network.Sockets;
 using Gateway.Network.Sockets.Tls;
 using Gateway.Nfs.Exports;
 using Gateway.Nfs.Locks;
@@ -137,6 +138,11 @@ internal sealed class FileServer(
 
     /// <summary>Those of them that other computers may mount.</summary>
     public IReadOnlyList<string> NetworkPathsOf(string volume) => PathsOf(volume, client => !client.IsLocal());
+
+    /// <summary>Those of them that may be mounted at an address: on loopback by this machine, and elsewhere by other computers.</summary>
+    public IReadOnlyList<string> PathsOf(string volume, HostPort place) => MountCommand.IsLocal(place)
+        ? PathsOf(volume, client => client.IsLocal() || AddressRange.ParseStored(client.Match).Contains(IPAddress.Loopback))
+        : NetworkPathsOf(volume);
 
     /// <summary>The SMB share names of a volume, even if another gateway serves it. Empty without SMB.</summary>
     public IReadOnlyList<string> SharesOf(string volume) => [.. SmbPresence.OfferedIn(_options.Smb, volume).Select(share => share.Name)];

@@ -41,28 +41,30 @@ internal static partial class MountCommand
            select new ProtectedExport(export.Path, protection.MountOptions, host),
     ];
 
-    /// <summary>Mounts over SMB from Linux.</summary>
-    public static string Smb(HostPort place, string share, string user)
+    /// <summary>Mounts over SMB from Linux. Here and below, no user means the Kerberos ticket of whoever mounts.</summary>
+    public static string Smb(HostPort place, string share, string? user)
     {
         var port = place.Port == SmbOptions.StandardPort ? "" : string.Create(CultureInfo.InvariantCulture, $",port={place.Port}");
-        return $"mount -t cifs -o {Word($"vers=3.1.1,username={user}{port}")} {Word($"//{place.Host}/{share}")} /mnt";
+        var options = user is null ? $"vers=3.1.1,sec=krb5,cruid=$UID{port}" : Word($"vers=3.1.1,username={user}{port}");
+        return $"{(user is null ? "sudo " : "")}mount -t cifs -o {options} {Word($"//{place.Host}/{share}")} /mnt";
     }
 
     /// <summary>Maps a share to a drive, for the command prompt of Windows.</summary>
-    public static string Windows(HostPort place, string share, string user)
+    public static string Windows(HostPort place, string share, string? user)
     {
         // A colon is not possible in \\server\share. Windows understands this name as the address, without a query.
         var host = IsIPv6(place.Host) ? place.Host.Replace(':', '-') + ".ipv6-literal.net" : place.Host;
         var port = place.Port == SmbOptions.StandardPort ? "" : string.Create(CultureInfo.InvariantCulture, $" /TCPPORT:{place.Port}");
-        var (outer, inner) = (PlainWord().IsMatch(share) ? "" : "\"", PlainWord().IsMatch(user) ? "" : "\"");
-        return $@"net use Z: {outer}\\{host}\{share}{outer} /user:{inner}{user}{inner}{port}";
+        var quote = PlainWord().IsMatch(share) ? "" : "\"";
+        var account = user is null ? "" : PlainWord().IsMatch(user) ? $" /user:{user}" : $" /user:\"{user}\"";
+        return $@"net use Z: {quote}\\{host}\{share}{quote}{account}{port}";
     }
 
     /// <summary>The address of a share for the Finder of macOS.</summary>
-    public static string Finder(HostPort place, string share, string user)
+    public static string Finder(HostPort place, string share, string? user)
     {
         var port = place.Port == SmbOptions.StandardPort ? "" : string.Create(CultureInfo.InvariantCulture, $":{place.Port}");
-        return $"smb://{Uri.EscapeDataString(user)}@{Bracketed(place.Host)}{port}/{Uri.EscapeDataString(share)}";
+        return $"smb://{(user is null ? "" : $"{Uri.EscapeDataString(user)}@")}{Bracketed(place.Host)}{port}/{Uri.EscapeDataString(share)}";
     }
 
     /// <summary>Puts brackets around an IPv6 address, so that a colon may follow.</summary>

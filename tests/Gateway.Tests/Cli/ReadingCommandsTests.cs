@@ -39,6 +39,23 @@ public sealed class ReadingCommandsTests : CommandFixture
     }
 
     [Test]
+    public async Task The_status_suggests_no_export_that_this_machine_may_not_mount()
+    {
+        await RunAsync("export add /remote --client 10.0.0.9");
+
+        Assert.That(await RunAsync("status"), Does.Contain(":/files /mnt").And.Not.Contain(":/remote /mnt"));
+        Assert.That(await RunAsync("volume mounts files"), Does.Contain(":/files /mnt").And.Not.Contain(":/remote /mnt"));
+    }
+
+    [Test]
+    public async Task A_list_of_names_does_not_take_the_next_option_for_one([Values("--write", "--read --yes")] string words)
+    {
+        await RunAsync($"share add Nobodys {words}", code: ExitCode.Usage);
+
+        Assert.That(Errors, Does.Contain($"{words.Split(' ')[0]} needs a value"));
+    }
+
+    [Test]
     public async Task Nodes_are_listed_with_their_volumes()
     {
         var member = JsonNode.Parse(await RunAsync("nodes --json"))!.AsArray().Single()!;
@@ -78,7 +95,8 @@ public sealed class ReadingCommandsTests : CommandFixture
     {
         var printed = await RunAsync("status --json");
         var type = StatusJson.Default.StatusReport;
-        Assert.That(JsonSerializer.Serialize(JsonSerializer.Deserialize(printed, type)!, type), Is.EqualTo(printed));
+        var released = JsonSerializer.Serialize(JsonSerializer.Deserialize(printed, type)!, type);
+        Assert.That(printed, Does.StartWith($"{released[..^2]},\n  \"cluster\": {{"));
     }
 
     // Only the API writes an audit record.

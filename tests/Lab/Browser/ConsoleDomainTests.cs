@@ -37,6 +37,8 @@ public sealed class ConsoleDomainTests
         await ConsolePage.PressAsync(ann.Page.GetByLabel("Pages"), "Log out");
         await ConsolePage.SubmitAsync(ann.Main, @"Username=CORP\ann", Password);
         await Expect(ann.Page.GetByLabel("Pages")).ToContainTextAsync("operator");
+        await ann.GoAsync("Overview");
+        await Expect(ann.Card("Connect a client")).ToContainTextAsync("sec=krb5,cruid=$UID //files.corp.test/");
 
         await page.DoAsync(page.Main, "Add name", "Host name=nas.corp.test", Password);
         await page.DoAsync(page.Main, "Rotate keys");

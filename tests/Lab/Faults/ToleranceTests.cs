@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Gateway.Lab.Faults;
 
@@ -19,8 +20,9 @@ public sealed class ToleranceTests
         await machines.SettleAsync(2, 1, 3);
         Assert.That(
             await machines.RunAsync(2, "volume", "show", "files"),
-            Does.Contain("this one is a standby").And.Contain("protection 2+1").And.Contain("survives 1 host").And.Contain("3 machines: tolerates 1 failure."));
+            Does.Contain("gateway m2 is a standby").And.Contain("protection 2+1").And.Contain("survives 1 host").And.Contain("3 machines: tolerates 1 failure."));
         Assert.That(await machines.RunAsync(2, "status"), Does.Contain("survives 1 host"));
+        await RequireSameStatusAsync(machines);
         Assert.That((await machines.AskAsync(2, "volume", "show", "files")).GetProperty("layout").GetProperty("protection").GetString(), Is.EqualTo("2+1"));
 
         var filler = Fill(machines, 3, leftBytes: 80 * Mebibyte);
@@ -62,7 +64,7 @@ public sealed class ToleranceTests
         await machines.ShellAsync(3, $"ip neigh replace {LabMachines.AddressOf(2)} lladdr 02:00:00:00:00:ff dev eth0");
         foreach (var machine in (int[])[1, 2, 3]) await SaysAsync(machines, machine, "3 machines: the loss of m1 ", "m2 cannot reach m3: check the network between them.");
         await AwaitAlertsAsync(machines, 1, "LinkCut:m2/m3", "LinkCut:m3/m2");
-        Assert.That(await machines.RunAsync(2, "status"), Does.Contain("this gateway cannot reach node m3").And.Not.Contain("is stopped"));
+        Assert.That(await machines.RunAsync(2, "status"), Does.Contain("gateway m2 cannot reach node m3").And.Not.Contain("is stopped"));
         await machines.ShellAsync(2, $"ip neigh del {LabMachines.AddressOf(3)} dev eth0");
         await machines.ShellAsync(3, $"ip neigh del {LabMachines.AddressOf(2)} dev eth0");
         await machines.SettleAsync(1, 2, 3);
@@ -129,5 +131,18 @@ public sealed class ToleranceTests
         var areRaised = await Poll.UntilAsync(
             async () => (last = (await machines.TryAsync(machine, "alert", "list", "--json")).Output) is var list && ids.All(list.Contains), LabMachines.StepMax);
         Assert.That(areRaised, Is.True, () => $"{last}\n{machines.Tails}");
+    }
+
+    // Counters and times move on between the calls.
+    private static async Task RequireSameStatusAsync(LabMachines machines)
+    {
+        string[] texts = [];
+        await Poll.UntilAsync(async () => (texts = await Task.WhenAll(ReadAsync(1), ReadAsync(2), ReadAsync(3))).Distinct().Count() == 1, LabMachines.StepMax);
+        Assert.That(texts, Is.All.EqualTo(texts[0]).And.All.Contain("gateway m1 serves it"));
+
+        var json = await machines.AskAsync(2, "status");
+        Assert.That(new[] { json, json.GetProperty("cluster") }.Select(one => $"{one.GetProperty("volumes")[0].GetProperty("role")}"), Is.EqualTo(["standby", "owner"]));
+
+        async Task<string> ReadAsync(int machine) => Regex.Replace(await machines.RunAsync(machine, "status"), @" +[0-9.,:]+ *", " # ");
     }
 }

@@ -300,6 +300,9 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         await MoveAsync(standby, standby.Name);
         await ReadyAsync(owner);
         Assert.That(await standby.Lifecycle.MoveOnceAsync(owner.Name, default), Is.EqualTo(MoveOutcome.Overtaken));
+
+        Assert.That(await owner.Lifecycle.TryUnpinAsync(default));
+        Assert.That(await standby.Lifecycle.MoveOnceAsync(owner.Name, default), Is.EqualTo(MoveOutcome.Moved));
     }
 
     [Test]

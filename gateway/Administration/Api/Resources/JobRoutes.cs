@@ -70,7 +70,7 @@ internal static class JobRoutes
     }
 }
 
-/// <param name="Items">Newest first.</param>
+/// <param name="Items">The jobs, newest first.</param>
 internal sealed record JobList(IReadOnlyList<JobReport> Items);
 
 /// <param name="Id">Counts the jobs of the volume. It stays the same after a failover.</param>

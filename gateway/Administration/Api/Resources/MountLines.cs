@@ -16,11 +16,14 @@ internal static class MountLines
         if (!HostPort.TryParse(volume.Address ?? "", out var place)) return [];
 
         place = place with { Host = HostOfVisitor(call, volume.Name) ?? place.Host };
-        var nfs = (MountCommand.IsLocal(place) ? volume.Exports : server.NetworkPathsOf(volume.Name)).Select(path =>
+        var nfs = server.PathsOf(volume.Name, place).Select(path =>
             new MountLine("Linux", "NFS", path, MountCommand.Nfs(place, path, protocols.IsInPortmap, volume.ProtectedExports)));
         if (protocols.SmbAddress is not { Port: var port }) return [.. nfs];
 
-        var (smb, user) = (place with { Port = port }, UserOf(call));
+        // An account of the domain needs a ticket, and gets none for an address.
+        var (smb, user) = call.Identity.Ids is not null && call["user"].Length == 0 && server.NamesInDomain is [var name, ..]
+            ? (new HostPort(name, port), null)
+            : (place with { Port = port }, UserOf(call));
         return
         [
             .. nfs,

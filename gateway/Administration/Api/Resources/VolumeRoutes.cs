@@ -24,6 +24,8 @@ internal static class VolumeRoutes
             .AtOwner().Shows(MountLines.Of),
         new Route("POST volumes/{volume}/move", Role.Operator, "volume move", "Move the volume to another gateway")
             .Does<Move>((call, move) => call.Operations.Volumes.MoveAsync(call["volume"], move.To, call.Aborted)).FailsWith409(),
+        new Route("DELETE volumes/{volume}/preferred-gateway", Role.Operator, "volume unpin", "Clear the volume's preferred gateway")
+            .Does(call => call.Operations.Volumes.UnpinAsync(call["volume"], call.Aborted)),
         new Route("POST volumes/{volume}/stop?force", Role.Administrator, "volume stop", "Close the volume to all clients").AtOwner()
             .Does(call => call.Operations.VolumeStops.StopAsync(call["volume"], call.Read("force", false), call.Aborted)),
         new Route("POST volumes/{volume}/start", Role.Administrator, "volume start", "Open a stopped volume to its clients again").AtOwner()

@@ -47,5 +47,5 @@ internal enum PermissionJobState
     Failed,
 }
 
-/// <param name="Items">Newest first.</param>
+/// <param name="Items">The changes, newest first.</param>
 internal sealed record PermissionJobList(IReadOnlyList<PermissionJobReport> Items);

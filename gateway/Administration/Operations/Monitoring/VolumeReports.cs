@@ -16,6 +16,9 @@ internal sealed class VolumeReports(GatewayParts gateway)
             Obstacle = FindObstacle(status),
             Address = gateway.Volumes.Places.Of(status)?.ToString(),
             Exports = gateway.Server.PathsOf(status.Volume),
+            ClosedExports = gateway.Volumes.Places.Of(status) is { } place
+                ? [.. gateway.Server.PathsOf(status.Volume).Except(gateway.Server.PathsOf(status.Volume, place))]
+                : null,
             ProtectedExports = MountCommand.ListProtected(gateway.Server, status.Volume),
             HasPortmap = status.Role == "owner" ? gateway.Server.Protocols?.IsInPortmap : null,
             IsStopped = gateway.Server.IsStopped(status.Volume),

@@ -40,6 +40,12 @@ internal sealed class VolumeOperations(GatewayVolumes volumes, ClusterFormats? f
         };
     }
 
+    public async Task UnpinAsync(string volume, CancellationToken cancellation)
+    {
+        if (!await (await volumes.RequireAsync(volume, cancellation)).TryUnpinAsync(cancellation))
+            throw OperationException.Conflict($"volume {volume} is being moved", "try again");
+    }
+
     /// <summary>Drops the volume as if this gateway had crashed: nothing is flushed, released or announced.</summary>
     public async Task AbandonAsync(string volume, CancellationToken cancellation)
     {

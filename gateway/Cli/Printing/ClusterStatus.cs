@@ -1,0 +1,38 @@
+using Gateway.Administration.Api.Resources;
+using Gateway.Cluster.Reports;
+
+namespace Gateway.Cli.Printing;
+
+/// <summary>The status that is the same on every machine: <c>cluster</c> in <c>status --json</c>. Scripts rely on the names.</summary>
+/// <param name="Volumes">Each as its owner sees it, if that has answered.</param>
+/// <param name="Gateways">Each with its own view, by name.</param>
+/// <param name="Silent">The gateways that did not answer.</param>
+internal sealed record ClusterStatus(
+    IReadOnlyList<VolumeReport> Volumes, ClientsReport Clients, RatesReport Rates, IReadOnlyList<GatewayReport> Gateways,
+    IReadOnlyList<string> Silent)
+{
+    /// <summary>For a caller who can ask only one gateway.</summary>
+    public static ClusterStatus Of(StatusReport own) => Of([new GatewayReport("", null, "", own, [])], []);
+
+    public static ClusterStatus Of(IEnumerable<GatewayReport> answers, IEnumerable<string> silent)
+    {
+        var gateways = answers.OrderBy(gateway => gateway.Name, StringComparer.Ordinal).ToList();
+        var all = gateways.ConvertAll(gateway => gateway.Status);
+        var clients = new ClientsReport
+        {
+            Connections = all.Sum(one => one.Clients.Connections),
+            Mounts = [.. all.SelectMany(one => one.Clients.Mounts).Distinct()],
+        };
+        var rates = new RatesReport
+        {
+            Requests = all.Sum(one => one.Rates.Requests),
+            ReadBytes = all.Sum(one => one.Rates.ReadBytes),
+            WrittenBytes = all.Sum(one => one.Rates.WrittenBytes),
+        };
+        return new(ClusterRoutes.Merge(gateways).Volumes, clients, rates, gateways, [.. silent.Order(StringComparer.Ordinal)]);
+    }
+
+    /// <summary>A volume as each gateway sees it.</summary>
+    public List<VolumeReport> ViewsOf(string volume) =>
+        [.. Gateways.SelectMany(one => one.Status.Volumes).Where(one => one.Name == volume)];
+}
