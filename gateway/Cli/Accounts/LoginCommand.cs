@@ -1,8 +1,10 @@
 using System.CommandLine;
+using Gateway.Administration.Api.Client;
 using Gateway.Administration.Api.Resources;
 using Gateway.Administration.Api.Transport;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.Identity.Users;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Accounts;
@@ -45,7 +47,7 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
 
         using var api = login.Open();
         var session = login.Token is null
-            ? await PasswordLogin.RunAsync(api, parse.GetValue(_user) ?? Environment.UserName, parse.GetValue(_password), stop)
+            ? await LogInByPasswordAsync(api, parse.GetValue(_user) ?? Environment.UserName, parse.GetValue(_password), stop)
             : await api.AskAsync<Session>($"GET session", null, stop);
         (login with { Token = session.Token ?? login.Token }).Write(file);
         Output.Write(
@@ -56,4 +58,21 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
     private string? ReadClusterKey(ParseResult parse) => parse.GetValue(_data) is { } data
         ? ClusterKey.FingerprintOf(GatewayPlace.FindSecret(common, parse, SettingSources.Open(null, environment), data))
         : null;
+
+    /// <summary>Asks for a password, and for a one-time code if the gateway wants one.</summary>
+    private static async Task<Session> LogInByPasswordAsync(ApiClient api, string user, bool fromInput, CancellationToken stop)
+    {
+        var logon = new Logon(user, UserInput.ReadPassword(fromInput, isNew: false));
+        try
+        {
+            var session = await api.AskAsync<Session>($"POST session", logon, stop);
+            if (session.SecondFactor == FactorState.Missing)
+                await Console.Error.WriteLineAsync("nasgate: you must set up a second factor first: run nasgate account enrol");
+            return session;
+        }
+        catch (CodeNeededException)
+        {
+            return await api.AskAsync<Session>($"POST session", logon with { Otp = UserInput.ReadCode() }, stop);
+        }
+    }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Gateway.Cluster.Reports;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Calls;
@@ -38,7 +39,7 @@ internal sealed class Verbs(CommonSettings common, Func<string, string?> environ
             }
             catch (OperationException error) when (error.Code == ErrorCode.NotFound)
             {
-                if (await NameSuggestion.FindAsync(invocation, error) is not { } meant) throw;
+                if (await SuggestNameAsync(invocation, error) is not { } meant) throw;
                 throw new OperationException(error.Code, $"{error.Message}; did you mean '{meant}'?");
             }
 
@@ -61,4 +62,23 @@ internal sealed class Verbs(CommonSettings common, Func<string, string?> environ
             await run(invocation);
             invocation.Report(new { Done = true }, confirmation is null ? [] : [confirmation(invocation)]);
         });
+
+    /// <summary>A user or volume for a mistyped name. Null for another error, if none is close, or if none may be listed.</summary>
+    private static async Task<string?> SuggestNameAsync(Invocation run, OperationException error)
+    {
+        // The form of OperationException.NotFound.
+        if (error.Message.Split('\'') is not [var kind and ("user " or "volume "), var typed, " does not exist"]) return null;
+        try
+        {
+            var names = kind == "user "
+                ? (await run.AskAsync<List<UserReport>>($"GET users")).Select(user => user.Name)
+                : (await run.AskAsync<StatusReport>($"GET status")).Volumes.Select(volume => volume.Name);
+            return Misspelling.Nearest(typed, names.Where(name => name != typed));
+        }
+        catch (Exception failure) when (Failure.IsOfCall(failure))
+        {
+            // The caller reports the first error.
+            return null;
+        }
+    }
 }

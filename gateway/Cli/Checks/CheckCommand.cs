@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Gateway.Cli.Calls;
 using Gateway.Cluster.Machines;
+using Gateway.Cluster.Machines.Twins;
+using Gateway.Cluster.Records;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Checks;
@@ -9,6 +11,8 @@ namespace Gateway.Cli.Checks;
 internal sealed class CheckCommand(
     Verbs verbs, CommonSettings common, GatewaySettings settings, Func<ParseResult, SettingSources> sources)
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
     public Command Check()
     {
         var command = new Command("check", "Check this machine for problems, before or after starting a gateway") { verbs.Json };
@@ -23,7 +27,7 @@ internal sealed class CheckCommand(
     {
         var options = settings.ReadForUp(parse, sources(parse));
         var machine = new MachineDirectory(options.Process.DataDirectory);
-        List<Finding> findings = [.. MachineChecks.Run(options), .. MemberCheck.Run(machine)];
+        List<Finding> findings = [.. MachineChecks.Run(options), .. CheckMember(machine)];
         if (machine.ReadIdentity() is not { Own.Witness: true }) findings.AddRange(await CheckGatewayAsync(options, parse, stop));
 
         using var run = new Invocation(verbs, parse, stop);
@@ -33,12 +37,47 @@ internal sealed class CheckCommand(
 
     private async Task<IEnumerable<Finding>> CheckGatewayAsync(GatewayOptions options, ParseResult parse, CancellationToken stop)
     {
-        var isRunning = await RunningGateway.IsAtAsync(options.HttpPort, stop);
+        var isRunning = await IsGatewayAtAsync(options.HttpPort, stop);
         return
         [
             PortChecks.CheckPortmap(options, isRunning ? await HealthCheck.FindStatusAsync(verbs, parse, stop) : null),
-            .. SecretCheck.Run(options.Process, common.SecretFile.IsSet(parse, sources(parse))),
+            .. CheckSecret(options.Process, common.SecretFile.IsSet(parse, sources(parse))),
             .. isRunning ? await HealthCheck.RunAsync(verbs, parse, stop) : PortChecks.Run(options),
         ];
+    }
+
+    /// <summary>Checks that a machine of a cluster still has the files by which the others know it.</summary>
+    private static IEnumerable<Finding> CheckMember(MachineDirectory directory)
+    {
+        if (LostMachineFile.Describe(directory) is { } loss)
+            yield return new Finding(Verdict.Problem, "machine", loss, LostMachineFile.Advice);
+        else if (TwinMark.Describe(directory) is { } copy)
+            yield return new Finding(Verdict.Problem, "machine", copy, TwinMark.Advice);
+        else if (directory.ReadIdentity() is { Own.Witness: true })
+            yield return new Finding(Verdict.Ok, "machine", "a witness; nasgate machine list on another machine shows its state");
+    }
+
+    /// <summary>Detects any gateway on an HTTP port, whatever its secret and version.</summary>
+    private static async Task<bool> IsGatewayAtAsync(int port, CancellationToken stop)
+    {
+        try
+        {
+            await UnversionedClient.GetStatusAsync(port, stop).WaitAsync(Patience, stop);
+            return true;
+        }
+        catch (Exception error) when (Failure.IsOfCall(error) || error is SettingException or TimeoutException)
+        {
+            return error.Message.StartsWith(Hosting.AnswersFromStart.NotStarted, StringComparison.Ordinal);
+        }
+    }
+
+    /// <summary>Checks that the data in the data directory still has its secret.</summary>
+    /// <param name="isNamed">Whether the secret file is set. Otherwise <c>up</c> and <c>serve</c> have different defaults.</param>
+    private static IEnumerable<Finding> CheckSecret(ProcessOptions process, bool isNamed)
+    {
+        var (data, own) = (process.DataDirectory, CommonSettings.OwnSecretFile(process.DataDirectory));
+        var isOwn = !isNamed && (File.Exists(own) || LostSecret.FindOwnNodes(data).Any());
+        if (LostSecret.Describe(isOwn ? own : process.SecretFile, LostSecret.FindUpData(data)) is { } loss)
+            yield return new Finding(Verdict.Problem, "secret", loss, LostSecret.Advice);
     }
 }

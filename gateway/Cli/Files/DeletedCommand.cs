@@ -2,6 +2,8 @@ using System.CommandLine;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.Cluster.Reports;
+using Gateway.Settings;
+using Spectre.Console;
 
 namespace Gateway.Cli.Files;
 
@@ -26,6 +28,28 @@ internal sealed class DeletedCommand(Verbs verbs)
         var deleted = await run.AskAsync<List<DeletedReport>>($"GET volumes/{run.Volume}/deleted?path={path}");
         var shown = deleted.Where(one => one.At.ToUnixTimeSeconds() >= first).ToList();
         var restore = run.FormatVolumeCommand($"restore {ShellWord.Quote(path.TrimEnd('/') + "/")}NAME --at TIME");
-        run.Show(shown, console => DeletedTables.Write(console, path, shown, restore));
+        run.Show(shown, console => WriteTable(console, path, shown, restore));
+    }
+
+    /// <summary>Prints the times as <c>restore --at</c> takes them.</summary>
+    private static void WriteTable(IAnsiConsole console, string path, IReadOnlyList<DeletedReport> deleted, string restoreCommand)
+    {
+        if (deleted.Count == 0)
+        {
+            console.Print($"no deleted files found in {path}");
+            return;
+        }
+
+        var table = TextTable.Of("deleted at", "size", "name");
+        foreach (var one in deleted)
+        {
+            table.AddRow(
+                PointInTimeText.Format(one.At.ToUnixTimeSeconds()),
+                one.IsDirectory ? "" : StatusTables.Size(one.Size),
+                TextTable.Cell(one.IsDirectory ? one.Name + "/" : one.Name));
+        }
+
+        console.Write(table);
+        console.WriteLine($"To restore one: {PlainText.Of(restoreCommand)}");
     }
 }

@@ -5,6 +5,7 @@ using Gateway.Cli.Printing;
 using Gateway.FileSystem.History;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;
+using Spectre.Console;
 
 namespace Gateway.Cli.Files;
 
@@ -35,7 +36,7 @@ internal sealed class SnapshotCommands(Verbs verbs)
     private Command List() => verbs.Make("list", "List the snapshots and their exclusive space", [verbs.Volume, verbs.Json], async run =>
     {
         var snapshots = await run.AskAsync<SnapshotList>($"GET volumes/{run.Volume}/snapshots");
-        run.Show(snapshots, console => SnapshotTables.Write(console, snapshots));
+        run.Show(snapshots, console => WriteTable(console, snapshots));
     });
 
     private Command Show() => verbs.Make("show", "Show a snapshot", [_name, verbs.Volume, verbs.Json], async run =>
@@ -72,5 +73,16 @@ internal sealed class SnapshotCommands(Verbs verbs)
             .. shares.Where(share => Serves(share.Volume, share.Directory)).Select(share => $"share {share.Name}"),
             .. exports.Where(export => Serves(export.Volume, export.Directory)).Select(export => $"export {export.Path}"),
         ];
+    }
+
+    /// <summary>Prints snapshots as a table.</summary>
+    private static void WriteTable(IAnsiConsole console, SnapshotList answer)
+    {
+        var table = TextTable.Of("name", "created", "would free");
+        foreach (var one in answer.Items) table.AddRow(TextTable.Cell(one.Name), $"{one.Made:u}", StatusTables.Size(one.Bytes));
+        console.Write(table);
+
+        // Content that several snapshots share counts only in the total.
+        console.Print($"total: {StatusTables.Size(answer.Bytes)}");
     }
 }

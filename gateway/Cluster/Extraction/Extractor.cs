@@ -39,9 +39,9 @@ internal sealed class Extractor(string nodeDirectory, string targetDirectory, st
 
     private async Task<ExtractReport> RunAsync(Dictionary<string, OfflineNode> nodes, CancellationToken stop)
     {
-        var directory = VolumeChoice.Find(_node, nodes[_node].Copies, volume);
+        var directory = FindCopy(_node, nodes[_node].Copies, volume);
         var others = nodes.Where(node => node.Key != _node)
-            .Select(node => VolumeChoice.Find(node.Key, node.Value.Copies, Path.GetFileName(directory))).ToList();
+            .Select(node => FindCopy(node.Key, node.Value.Copies, Path.GetFileName(directory))).ToList();
         TargetDirectory.Check(_target, nodes.SelectMany(node => node.Value.Copies.Prepend(node.Key)));
         using var source = new OfflineCopy(directory, stop);
         foreach (var other in others) source.AddSlicesOf(other, stop);
@@ -70,5 +70,29 @@ internal sealed class Extractor(string nodeDirectory, string targetDirectory, st
             throw new OperationException(
                 ErrorCode.DataLoss, $"{directory} is inconsistent, or was written by a newer version: {error.Message}");
         }
+    }
+
+    /// <summary>Finds the copy to extract. Nodes know volumes by id only: the names are in the control plane.</summary>
+    /// <param name="volume">The id or its beginning; null if the node has one volume.</param>
+    /// <returns>The directory of the copy.</returns>
+    private static string FindCopy(string directory, IReadOnlyList<string> copies, string? volume)
+    {
+        if (copies.Count == 0)
+            throw new OperationException(ErrorCode.NotFound, $"{directory} holds no volume of a node{Suggest(directory)}");
+
+        var matches = copies.Where(copy => Path.GetFileName(copy).StartsWith(volume ?? "", StringComparison.OrdinalIgnoreCase)).ToList();
+        if (matches is [var only]) return only;
+
+        var advice = $"nodes know only ids, so give --volume one of {string.Join(", ", copies.Select(Path.GetFileName))}";
+        throw matches.Count == 0
+            ? new OperationException(ErrorCode.NotFound, $"{directory} has no volume '{volume}'; {advice}")
+            : new OperationException(ErrorCode.Invalid, $"{directory} has several volumes; {advice}");
+    }
+
+    // The data directory of `up` has its nodes one level down.
+    private static string Suggest(string directory)
+    {
+        var nodes = Directory.EnumerateDirectories(directory, "node*").Where(node => OfflineNode.FindCopies(node).Count > 0);
+        return nodes.Order(StringComparer.Ordinal).FirstOrDefault() is { } first ? $"; did you mean {first}?" : "";
     }
 }

@@ -29,7 +29,7 @@ internal sealed class AddClaimMutation(VolumeContext volume, string name, QuotaL
         }
 
         var top = ClaimRows.Top(context);
-        if ((CheckPlace(context, top) ?? ClaimSource.Check(context, terms, limits)) is { } refusal) return refusal;
+        if ((CheckPlace(context, top) ?? CheckSource(context, terms, limits)) is { } refusal) return refusal;
 
         if (top == 0) top = MakeDirectory(context, InodeId.RootInode, ClaimRows.TopName.ToArray(), OnlyRoot);
         var directory = MakeDirectory(context, top, _name, terms);
@@ -71,5 +71,28 @@ internal sealed class AddClaimMutation(VolumeContext volume, string name, QuotaL
         PutChanged(context, parentId, ref parent, default);
         if (HasListeners) Notify(OfName(TreeChangeKind.Added, id, InodeType.Directory, parentId, entry));
         return id.Number;
+    }
+
+    public const int CopiesMax = 100;
+
+    /// <summary>Null if the claim can be copied from its source, or has none.</summary>
+    private static OperationException? CheckSource(MutationContext context, ClaimTerms terms, QuotaLimits limits)
+    {
+        long size;
+        if (terms.FromClaim is { } claim)
+        {
+            var source = ClaimRows.Find(context, claim);
+            if (source?.IsReady() != true) return ClaimErrors.NotReady(claim, source);
+            size = AccountRows.Get(context, AccountId.OfDirectory(source.Directory)).Bytes.Hard;
+        }
+        else
+        {
+            if (terms.FromSnapshot is not { } snapshot) return null;
+            if (ClaimSnapshot.Find(context, snapshot) is not { } source) return OperationException.NotFound("claim snapshot", snapshot);
+            size = source.SizeBytes;
+        }
+
+        if (limits.HardBytes < size) return OperationException.Invalid($"the size must be at least that of the source, {size} bytes");
+        return ClaimRows.ListCopies(context).Count < CopiesMax ? null : ClaimErrors.Busy($"{CopiesMax} claims are waiting to be copied");
     }
 }

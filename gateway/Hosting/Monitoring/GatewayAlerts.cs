@@ -1,6 +1,7 @@
 using Gateway.Cluster.Alerts;
 using Gateway.Cluster.Reports;
 using Gateway.FileSystem.Tables;
+using Gateway.Hosting.Serving;
 using Gateway.Replication.Control;
 
 namespace Gateway.Hosting.Monitoring;
@@ -8,6 +9,8 @@ namespace Gateway.Hosting.Monitoring;
 /// <summary>Evaluates the alert rules, as this gateway sees the cluster. Not thread-safe.</summary>
 internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<CertificateReport>> certificates)
 {
+    private const int MissingMax = 100;
+
     private const int QuotasMax = 100;
     private const string NoFailover = "A volume that is served goes on, but cannot fail over.";
 
@@ -43,7 +46,7 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
             var ending = StatusAlerts.Find(certificates(), gateway.AuthorityEnds);
             _slow = [.. ending, .. FindOverQuota().Take(QuotasMax), .. FindLossesOfSnapshots()];
             if (_probe.IsCompleted && gateway.Options.UsesEtcd) _probe = ProbeAsync();
-            if (_search.IsCompleted) _search = MissingDirectories.FindAsync(gateway.Server);
+            if (_search.IsCompleted) _search = FindMissingDirectoriesAsync(gateway.Server);
         }
 
         var gone = gateway.Gateways.Others.Where(other => other.GoneSince is not null).Select(other => AlertRule.Unreachable.Raise(
@@ -111,4 +114,19 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
             return [AlertRule.EtcdHasNoLeader.Raise("etcd", "etcd does not answer", $"{NoFailover} Start a majority of etcd's members.")];
         }
     }
+
+    /// <summary>Alerts for the shares and exports whose directory is missing, in the volumes that are served here.</summary>
+    private static async Task<Alert[]> FindMissingDirectoriesAsync(FileServer server) =>
+    [
+        .. from missing in (await server.FindMissingFoldersAsync(CancellationToken.None)).Take(MissingMax)
+           let folder = missing.Folder
+           select AlertRule.DirectoryMissing.Raise(
+               $"{folder.Kind}/{folder.Name}", $"The directory of {folder.Kind} {folder.Name} {missing.Problem}",
+               $"Clients cannot use it. {RemedyFor(folder)}, or choose another directory: nasgate {folder.Kind} set"),
+    ];
+
+    private static string RemedyFor(ServedFolder folder) =>
+        folder.Directory.Split('/').SkipWhile(name => name != ".snapshots").ElementAtOrDefault(1) is { } snapshot
+            ? $"Take the snapshot {snapshot} of {folder.Volume} again"
+            : $"Create or restore /{folder.Directory.Trim('/')} in {folder.Volume}";
 }

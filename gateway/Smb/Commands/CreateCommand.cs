@@ -1,3 +1,5 @@
+using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;
@@ -25,7 +27,7 @@ internal static class CreateCommand
         if (status != NtStatus.Success)
             return ValueTask.FromResult(status);
         if (request.Tree.IsSnapshot)
-            return CreateInSnapshot.OpenAsync(call);
+            return OpenInSnapshotAsync(call);
         return CreateInHistory.IsMeant(call) ? CreateInHistory.OpenAsync(call) : OpenAsync(call);
     }
 
@@ -34,4 +36,19 @@ internal static class CreateCommand
         call.DurableV2 is { } durable && durable.CreateGuid != Guid.Empty
             ? CreateReplay.OpenAsync(call, durable.CreateGuid)
             : CreateFile.OpenAsync(call);
+
+    /// <summary>Looks up the snapshot each time: it may have been deleted, or recreated with the same name.</summary>
+    private static async ValueTask<NtStatus> OpenInSnapshotAsync(CreateCall call)
+    {
+        // The share shows one point in time, and gives no access to others.
+        if (call.Contexts.Snapshot is not null) return NtStatus.ObjectNameNotFound;
+        if ((call.Options & CreateOptions.DeleteOnClose) != 0) return NtStatus.MediaWriteProtected;
+
+        var root = await call.Request.Tree.Share.FindRootAsync(call.Request.Aborted);
+        if (root.Status == FileStatus.Unavailable) return CreateInHistory.Translate(root.Status);
+        if (root.Status != FileStatus.Ok || !root.Tree.IsHistorical) return NtStatus.ObjectPathNotFound;
+
+        call.Past = new HistoryPlace(root.Tree, root.Inode, call.Path.Names);
+        return await CreateCommand.OpenAsync(call);
+    }
 }

@@ -1,5 +1,6 @@
 using Gateway.FileSystem.Opens;
 using Gateway.Protocol.Smb2;
+using Gateway.Smb.Apple;
 using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
@@ -33,7 +34,7 @@ internal static class CreateFile
             return wait.IsRefused ? wait.StatusOf(result.Status) : await CreateFailure.RespondAsync(call, result);
         }
 
-        if (await CreateAppleStream.IsUnsaidAsync(call, result))
+        if (await IsUnsaidAppleStreamAsync(call, result))
         {
             await open.CloseAsync();
             await file.CloseAsync();
@@ -77,5 +78,19 @@ internal static class CreateFile
         {
             open.RemoveClosing(giveUp);
         }
+    }
+
+    /// <summary>True if a request that does not create streams has opened an empty one. For this client it does not exist.</summary>
+    private static async ValueTask<bool> IsUnsaidAppleStreamAsync(CreateCall call, OpenResult result)
+    {
+        if (result.Open is not { IsStream: true } file) return false;
+
+        var share = call.Request.Tree.Share;
+        AppleStreams.Opened(share, file);
+        if (call.Disposition != CreateDisposition.Open) return false;
+
+        var size = result.Attributes.Size;
+        return (size == 0 && call.Request.Session.IsApple && file.Deletion.MayRemoveStream)
+            || !await AppleStreams.IsShownAsync(share, file.Tree.Reader, file.Inode, file.StreamName, size, file.Caller);
     }
 }

@@ -16,7 +16,7 @@ internal static class SessionCompletion
         {
             SetupKind.New => await EstablishAsync(request, asked, setup, step),
             SetupKind.Bind => SessionBinding.Complete(request, setup, step),
-            _ => Reauthentication.Complete(request, session, user),
+            _ => Reauthenticate(request, session, user),
         };
         if (status != NtStatus.Success) return status;
 
@@ -80,4 +80,18 @@ internal static class SessionCompletion
             && other.Dialect != session.Dialect
             && other.IsOfUser(user)
             && other.Channels.Any(channel => !channel.Connection.IsLeft));
+
+    /// <summary>A further logon in an established session.</summary>
+    private static NtStatus Reauthenticate(SmbRequest request, SmbSession session, AuthenticatedUser user)
+    {
+        // The keys are kept (MS-SMB2 3.3.5.5.3), so the client never proves that it has the key of this logon. It may only have relayed it.
+        if (!user.IsSameAccount(session.FirstUser!)) return NtStatus.AccessDenied;
+
+        // The session keeps its opens, so a logon without a ticket must not extend its life.
+        user = user with { TicketEnd = user.TicketEnd ?? session.User.TicketEnd };
+        if (!session.TryReplaceUser(user, request.Server.TokenOf(user, session))) return NtStatus.UserSessionDeleted;
+
+        request.ResponseSigner ??= session.ChannelOf(request.Connection)?.Signer;
+        return NtStatus.Success;
+    }
 }

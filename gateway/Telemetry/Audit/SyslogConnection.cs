@@ -1,6 +1,9 @@
+using System.Globalization;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.Json;
 using Gateway.Network.Sockets;
 
 namespace Gateway.Telemetry.Audit;
@@ -8,6 +11,9 @@ namespace Gateway.Telemetry.Audit;
 /// <summary>A connection to a syslog server over TLS (RFC 5425).</summary>
 internal sealed class SyslogConnection : IAsyncDisposable
 {
+    /// <summary>Facility 13, log audit, with severity 6, informational.</summary>
+    private const int Priority = 13 * 8 + 6;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly Socket _socket;
@@ -21,7 +27,7 @@ internal sealed class SyslogConnection : IAsyncDisposable
     {
         if (!HostPort.TryParse(target.Server, SyslogTarget.UsualPort, out var place)) throw new IOException("Invalid host:port.");
 
-        var options = SyslogTls.OptionsOf(target, place.Host);
+        var options = TlsOptionsOf(target, place.Host);
         using var limit = Limit(cancellation);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
@@ -42,7 +48,7 @@ internal sealed class SyslogConnection : IAsyncDisposable
     {
         using var limit = Limit(cancellation);
         foreach (var some in records.Chunk(64))
-            await _stream.WriteAsync(Encoding.ASCII.GetBytes(string.Concat(some.Select(SyslogMessage.Frame))), limit.Token);
+            await _stream.WriteAsync(Encoding.ASCII.GetBytes(string.Concat(some.Select(Frame))), limit.Token);
     }
 
     /// <exception cref="IOException">The server has closed the connection, or it is broken.</exception>
@@ -88,5 +94,39 @@ internal sealed class SyslogConnection : IAsyncDisposable
         var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(Timeout);
         return limit;
+    }
+
+    /// <summary>An audit record as a syslog message (RFC 5424), prefixed with its length (RFC 5425).</summary>
+    // JSON escapes everything beyond ASCII, so the length in characters is the length in bytes.
+    private static string Frame(AuditRecord record)
+    {
+        var json = JsonSerializer.Serialize(record, AuditJson.Default.AuditRecord);
+        var message = string.Create(
+            CultureInfo.InvariantCulture,
+            $"<{Priority}>1 {record.Time:yyyy-MM-ddTHH:mm:ss.ffffff}Z {record.Gateway} nasgate - audit - {json}");
+        return string.Create(CultureInfo.InvariantCulture, $"{message.Length} {message}");
+    }
+
+    /// <summary>The TLS options for a syslog server: the trusted CA and the client certificate.</summary>
+    private static SslClientAuthenticationOptions TlsOptionsOf(SyslogTarget target, string host)
+    {
+        var options = new SslClientAuthenticationOptions { TargetHost = host, ClientCertificateContext = IdentityOf(target) };
+        if (target.Authority.Length > 0)
+        {
+            options.CertificateChainPolicy =
+                new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+            options.CertificateChainPolicy.CustomTrustStore.ImportFromPem(target.Authority);
+        }
+
+        return options;
+    }
+
+    private static SslStreamCertificateContext? IdentityOf(SyslogTarget target)
+    {
+        if (target is not { Certificate: { } certificate, Key: { } key }) return null;
+
+        var chain = new X509Certificate2Collection();
+        chain.ImportFromPem(certificate);
+        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(certificate, key), chain, offline: true);
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
 
@@ -31,7 +32,7 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
     /// <exception cref="OperationException">The gateway refused the call, or its key is not trusted.</exception>
     public async Task<HttpResponseMessage> OpenAsync(FormattableString operation, object? body, CancellationToken stop)
     {
-        using var request = ApiRequest.Create(address, token(), operation, body);
+        using var request = CreateRequest(address, token(), operation, body);
         if (JobTag is not null) request.Headers.Add(Route.JobTagHeader, JobTag);
         try
         {
@@ -71,6 +72,28 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
         {
             throw new OperationException(ErrorCode.Unavailable, $"the server {place} is not a gateway");
         }
+    }
+
+    private static HttpRequestMessage CreateRequest(string address, string? token, FormattableString operation, object? body)
+    {
+        object[] values =
+            [.. operation.GetArguments().Select(value => Uri.EscapeDataString(Convert.ToString(value, CultureInfo.InvariantCulture)!))];
+        var words = string.Format(CultureInfo.InvariantCulture, operation.Format, values).Split(' ');
+
+        // Such a name would select another operation: deleting the snapshot ".." would delete its volume.
+        if (words[1].Split('?')[0].Split('/').FirstOrDefault(name => name is "" or "." or "..") is { } wrong)
+            throw OperationException.Invalid($"'{wrong}' is not a valid name");
+
+        return new HttpRequestMessage(HttpMethod.Parse(words[0]), address + Route.Prefix + words[1])
+        {
+            Headers = { Authorization = token is null ? null : new("Bearer", token), ExpectContinue = body is Stream },
+            Content = body switch
+            {
+                null => null,
+                Stream content => new StreamContent(content),
+                _ => JsonContent.Create(body, body.GetType(), options: ApiJson.Options),
+            },
+        };
     }
 
     /// <summary>The fields of a <see cref="Problem"/> that commands use.</summary>

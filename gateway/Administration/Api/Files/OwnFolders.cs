@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Trees;
+using Gateway.Smb.Trees;
 
 namespace Gateway.Administration.Api.Files;
 
@@ -16,7 +17,7 @@ internal sealed record OwnFolders(
         var all = new List<OwnFolders>();
         foreach (var (volume, tree) in call.Gateway.Trees)
         {
-            await FirstVisit.MakeFoldersAsync(call, volume, tree);
+            await MakeFoldersAsync(call, volume, tree);
             var shared = SharedFolders.Of(call, volume);
             var folders = await KeepReadableAsync(new FileVisit(tree, FileVisit.CallerOf(call), call.Aborted) { Within = shared }, shared);
             var since = call.Gateway.Volumes.Find(volume)?.Status.History?.Since;
@@ -43,6 +44,20 @@ internal sealed record OwnFolders(
         }
 
         return readable;
+    }
+
+    /// <summary>Creates the private folders of a user of the domain. One that cannot be made is missing in the list.</summary>
+    private static async Task MakeFoldersAsync(ApiCall call, string volume, FileTree tree)
+    {
+        if (call.Identity.FindDomainUser() is not { } user || SharedFolders.OwnName(call) is not { } name) return;
+
+        user = call.Gateway.Users.Domain.Newest!.ApplyTo(user);
+        foreach (var share in SharedFolders.SharesOf(call, volume).Where(share => share.PerUser))
+        {
+            var root = await RootWalk.FindAsync(tree, PathNames.Split(share.Directory), call.Aborted);
+            if (root.Status == FileStatus.Ok && await Share.IsReadableAsync(root, user.ToCaller(), call.Aborted))
+                await new PersonalFolder(name, user.Uid, user.Gid, share.UserQuota).EnsureAsync(root, call.Aborted);
+        }
     }
 }
 

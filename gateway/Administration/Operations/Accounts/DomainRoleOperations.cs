@@ -2,6 +2,7 @@ using Gateway.Cluster.Records;
 using Gateway.FileSystem.Security;
 using Gateway.Hosting;
 using Gateway.Identity.Users;
+using Gateway.Identity.Users.Domains;
 
 namespace Gateway.Administration.Operations.Accounts;
 
@@ -23,7 +24,7 @@ internal sealed class DomainRoleOperations(GatewayParts gateway)
         var (sid, given) = (gateway.Users.Lookup.SidOf(account.Id)!, new DomainRole(account.Name, account.IsGroup, role));
 
         if ((await gateway.Administration.ReadAsync(cancellation)).DomainRoles?.ContainsKey(sid) != true)
-            await RoleCutoff.WriteAsync(gateway, account.Id, cancellation);
+            await WriteCutoffAsync(gateway, account.Id, cancellation);
 
         await gateway.Administration.ChangeAsync(
             known => known with { DomainRoles = (known.DomainRoles ?? []).SetItem(sid, given) }, cancellation);
@@ -50,6 +51,14 @@ internal sealed class DomainRoleOperations(GatewayParts gateway)
 
     private DomainRoleReport Describe(string sid, DomainRole role) =>
         new((IdOf(sid) is { } id ? gateway.Users.Lookup.Recall(id)?.Name : null) ?? role.Name, sid, role.IsGroup, role.Role);
+
+    /// <summary>Call it before an account gets its first role, so that its ended sessions and tokens do not return.</summary>
+    private static async Task WriteCutoffAsync(GatewayParts gateway, uint id, CancellationToken cancellation)
+    {
+        await new EndedTokens(gateway).RemoveAsync(cancellation);
+        var cutoff = new Cutoff(gateway.Time.GetUtcNow(), id, IsOfRole: true);
+        await gateway.Users.Domain.ChangeAsync(known => known!.Record.WithCutoffs([cutoff], cutoff.At), cancellation);
+    }
 }
 
 /// <param name="Name">The name of the account; if no controller knows it, the one that it had when it got the role.</param>

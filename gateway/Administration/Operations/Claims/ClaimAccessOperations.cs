@@ -1,5 +1,10 @@
+using System.Text;
 using Gateway.Cluster.Records;
+using Gateway.FileSystem;
+using Gateway.FileSystem.Claims;
+using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
+using Gateway.Nfs.Locks;
 using Gateway.Replication.Control;
 
 namespace Gateway.Administration.Operations.Claims;
@@ -56,10 +61,22 @@ internal sealed class ClaimAccessOperations(GatewayParts gateway)
         if (known.Find(name) is not { } machine || known.Machines.Any(one => one.HostName == machine.HostName && one.Addresses.Count > 0))
             return;
 
-        await HostLocks.ReleaseAsync((await OwnedFiles.RequireAsync(gateway, volume, cancellation)).Tree, machine.HostName, cancellation);
+        await ReleaseHostLocksAsync((await OwnedFiles.RequireAsync(gateway, volume, cancellation)).Tree, machine.HostName, cancellation);
     }
 
     /// <summary>Revokes all tokens of the driver that were issued until now.</summary>
     public Task RevokeAsync(CancellationToken cancellation) => gateway.ClaimAccess.ChangeAsync(
         known => gateway.Time.GetUtcNow() is var now && now > known.Revoked ? known with { Revoked = now } : known, cancellation);
+
+    /// <summary>The NLM locks that were taken under one host name, from any address.</summary>
+    private static async Task ReleaseHostLocksAsync(FileTree tree, string hostName, CancellationToken cancellation)
+    {
+        var host = Encoding.UTF8.GetBytes(hostName);
+
+        // A host that only waits for a lock is monitored, and one that came when the list of monitors was full only has locks.
+        var clients = tree.Monitors.List().Select(one => one.Name).Concat(tree.Locks.ListAll().Select(held => held.Owner.Client.ToArray()))
+            .DistinctBy(Convert.ToHexString).Where(key => new LockClient(LockClient.AddressIn(key), host).Key.SequenceEqual(key)).ToList();
+        foreach (var client in clients) ClaimErrors.Require(await tree.Locks.ReleaseClientAsync(client.AsSpan(), cancellation));
+        if (!await tree.ConfirmOwnedAsync(cancellation)) ClaimErrors.Require(FileStatus.Unavailable);
+    }
 }

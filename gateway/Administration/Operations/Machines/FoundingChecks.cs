@@ -1,10 +1,12 @@
 using System.Net;
 using Gateway.Cluster.Machines;
 using Gateway.Cluster.Machines.Joining;
+using Gateway.Cluster.Records;
 using Gateway.Hosting;
 using Gateway.Hosting.Serving;
 using Gateway.Network.Addresses;
 using Gateway.Network.Sockets;
+using Gateway.Replication.Control;
 using Gateway.Settings;
 
 namespace Gateway.Administration.Operations.Machines;
@@ -35,7 +37,7 @@ internal sealed class FoundingChecks(GatewayParts gateway)
         if (expected.FirstOrDefault(use => !own.Contains(use.Node)) is ({ } v, { } n))
             throw OperationException.Conflict($"the volume {v} uses the node {n}, which this process does not run", "replace it first");
 
-        await OwnSharing.PublishAsync(gateway.Control, options, cancellation);
+        await PublishSharingAsync(gateway.Control, options, cancellation);
         return new FirstMachine(place, SharedSettings.Of(options));
     }
 
@@ -51,5 +53,15 @@ internal sealed class FoundingChecks(GatewayParts gateway)
         return given ?? (!options.Listen.IsAny ? options.Listen
             : IPAddress.TryParse(OwnAddress.Of(options).Host, out var found) ? found
             : throw OperationException.Conflict("this machine has no network address"));
+    }
+
+    /// <summary>Records the exports and shares of this gateway's settings in the control plane, unless that has some.</summary>
+    // Exports and shares from this machine's settings would not apply at other gateways, whose defaults may admit more clients.
+    private static async Task PublishSharingAsync(IControlPlane control, GatewayOptions options, CancellationToken cancellation)
+    {
+        if (!options.Exports.All(export => export.IsDefault()))
+            await control.CompareAndSetAsync(ExportsRecord.Key, 0, SharingRecords.Write(options.Exports), cancellation);
+        if (!options.Smb.Shares.All(share => share.IsDefault()))
+            await control.CompareAndSetAsync(SharesRecord.Key, 0, SharingRecords.Write(options.Smb.Shares), cancellation);
     }
 }

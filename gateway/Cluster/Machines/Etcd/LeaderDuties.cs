@@ -31,7 +31,7 @@ internal sealed class LeaderDuties(EtcdSite site, EtcdSurveyor surveyor, IContro
         var owners = await ListOwnersAsync(cancellation);
         if (!owners.SequenceEqual(_owners)) (_owners, _ownersSince) = (owners, site.Time.GetTimestamp());
 
-        var selfSufficient = survey.Voters.Count == 2 ? await SelfSufficiency.FindAsync(control, survey, cancellation) : null;
+        var selfSufficient = survey.Voters.Count == 2 ? await FindSelfSufficientAsync(control, survey, cancellation) : null;
         var step = MembershipRule.Next(survey, isLearnerLost, selfSufficient);
         if (step is not null && step.Seat != own)
         {
@@ -87,4 +87,15 @@ internal sealed class LeaderDuties(EtcdSite site, EtcdSurveyor surveyor, IContro
         .. (await control.ListAsync(OwnersPrefix, cancellation)).Values
             .Select(owner => (ClusterDocument.ParseValue(owner.Key, owner.Value.Json) as JsonObject)?["gateway"]?.ToString() ?? ""),
     ];
+
+    /// <summary>Finds the machine, if any, that has a majority of the nodes of every volume, and so can serve alone.</summary>
+    private static async Task<string?> FindSelfSufficientAsync(IControlPlane control, EtcdSurvey survey, CancellationToken cancellation)
+    {
+        var volumes = (await control.ListAsync(VolumeRecords.Prefix, cancellation)).Values
+            .Select(volume => VolumeRecords.Read(volume.Key, volume.Value)).ToList();
+        if (volumes.Count == 0 || volumes.Exists(volume => (volume.NewMembers ?? volume.WantedMembers) is not null)) return null;
+
+        return survey.Machines.FirstOrDefault(machine => !machine.Witness && volumes.TrueForAll(volume =>
+            volume.Members.Count(member => machine.Nodes.Any(node => node.Name == member.NodeId)) > volume.Members.Count / 2))?.Name;
+    }
 }

@@ -74,7 +74,7 @@ internal sealed class JoinReplies(Admission admission, AuditTrail audit, ILogger
                 await http.Response.WriteAsJsonAsync(grant, JoinJson.Default.JoinGrant, null, aborted);
                 break;
             case ("POST", JoinEndpoint.MovePath):
-                NoteMove(await MoveReply.WriteAsync(http, admission), address);
+                NoteMove(await WriteMoveAsync(http, admission), address);
                 break;
             default:
                 await RefuseAsync(http, ErrorCode.Unsupported, "unknown request: use the same version of nasgate on both machines");
@@ -104,4 +104,16 @@ internal sealed class JoinReplies(Admission admission, AuditTrail audit, ILogger
 
     private void Audit(IPAddress address, string result, string detail) =>
         audit.Note(new Origin("HTTP", null, address.ToString()), "administer", result, detail);
+
+    /// <summary>Answers a <see cref="MoveRequest"/>.</summary>
+    /// <returns>The name of the machine.</returns>
+    private static async Task<string> WriteMoveAsync(HttpContext http, Admission admission)
+    {
+        var (address, aborted) = (http.Connection.RemoteIpAddress!, http.RequestAborted);
+        var request = await JsonSerializer.DeserializeAsync(http.Request.Body, JoinJson.Default.MoveRequest, aborted)
+            ?? throw new JsonException();
+        var grant = await admission.Readdressing.GrantAsync(request, address, aborted);
+        await http.Response.WriteAsJsonAsync(grant, JoinJson.Default.MoveGrant, null, aborted);
+        return grant.Issued.Machine;
+    }
 }

@@ -37,7 +37,7 @@ internal sealed class CsiController(DriverClient api) : Controller.ControllerBas
 
     public override Task<ControllerGetCapabilitiesResponse> ControllerGetCapabilities(
         ControllerGetCapabilitiesRequest request, ServerCallContext context) =>
-        Task.FromResult(ControllerCapabilities.Describe());
+        Task.FromResult(DescribeCapabilities());
 
     private async Task<TResponse> RunAsync<TRequest, TResponse>(
         Func<ClaimsClient, TRequest, Task<TResponse>> answer, TRequest request, ServerCallContext context)
@@ -51,4 +51,15 @@ internal sealed class CsiController(DriverClient api) : Controller.ControllerBas
             throw CsiErrors.Of(error);
         }
     }
+
+    /// <summary>All that <c>csi.proto</c> declares, which leaves out the others.</summary>
+    private static ControllerGetCapabilitiesResponse DescribeCapabilities() => new()
+    {
+        Capabilities =
+        {
+            from type in Enum.GetValues<ControllerServiceCapability.Types.RPC.Types.Type>()
+            where type != default
+            select new ControllerServiceCapability { Rpc = new() { Type = type } },
+        },
+    };
 }
