@@ -113,7 +113,7 @@ if [ "${GUEST:-no}" = yes ]; then
   "$here/smb-guest.sh" "$work" "$rounds" "$((megabytes / 4))" "$files" >>"$results"
 fi
 
-# "durable" is Samba with the work of three durable copies added, against Samba alone. Targets: docs/reference/performance.md.
+# "durable" is Samba with the work of three durable copies added, against Samba alone.
 report() { awk -F'\t' -v type="$type" -v product="$1" '
   function quantile(list, share, n, sorted, i, j, t, at) {
     n = split(list, sorted, " ")

@@ -7,6 +7,8 @@ namespace Gateway.Tests.Cli;
 /// <summary>Four users, who try over SMB what commands have set: ann and bob in sales, carl in auditors, and dora in no group.</summary>
 public abstract class OfficeFixture : CommandFixture
 {
+    protected const string SalesOnly = "ann write, bob write, carl none, dora none";
+
     private IPEndPoint Server => new(IPAddress.Loopback, Options.Smb.Port!.Value);
 
     [OneTimeSetUp]
@@ -39,6 +41,13 @@ public abstract class OfficeFixture : CommandFixture
 
     protected string Try(string share, string path, params string[] users) =>
         string.Join(", ", (users.Length > 0 ? users : ["ann", "bob", "carl", "dora"]).Select(user => $"{user} {AccessOf(user, share, path)}"));
+
+    /// <param name="paths">One that ends in a slash is a directory.</param>
+    protected async Task PutAsync(params string[] paths)
+    {
+        foreach (var path in paths)
+            await (path.EndsWith('/') ? AskAsync($"POST volumes/files/directories?path={path}") : AskAsync($"PUT volumes/files/content?path={path}", new StringContent("x")));
+    }
 
     private string AccessOf(string user, string share, string path)
     {
