@@ -47,7 +47,7 @@ internal sealed class JobWait(Invocation run, string volume)
         {
             var hint = $"see {run.FormatVolumeCommand($"job show {seen.Id}", volume)}";
             if (error is StartException && run.IsLocal)
-                throw new OperationException(ErrorCode.Unavailable, $"{error.Message}. The job goes on where the volume is served; {hint}");
+                throw new OperationException(ErrorCode.Unavailable, $"{error.Message}. The job continues where the volume is served; {hint}");
 
             var job = await FollowAsync(seen);
             return fromRecord(job) ?? throw OperationException.Conflict($"{JobText.Title(job)} did not complete; {hint}");
@@ -110,7 +110,7 @@ internal sealed class JobWait(Invocation run, string volume)
         (var isFirst, _seen) = (_seen is null, job);
         if (Console.IsErrorRedirected) return;
 
-        if (isFirst) Console.Error.WriteLine($"This is job {job.Id}. It goes on if you interrupt this; see nasgate job --help.");
+        if (isFirst) Console.Error.WriteLine($"This is job {job.Id}. It continues if you interrupt this; see nasgate job --help.");
         Console.Error.Write(EraseLine + JobText.Progress(job));
     }
 

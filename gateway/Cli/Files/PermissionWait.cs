@@ -12,7 +12,7 @@ internal static class PermissionWait
     public static async Task<PermissionJobReport> FollowAsync(Invocation run, string volume, PermissionJobReport job)
     {
         if (job.State == PermissionJobState.Running)
-            await Console.Error.WriteLineAsync("The change goes on if you interrupt this; nasgate job list shows the time left.");
+            await Console.Error.WriteLineAsync("The change continues if you interrupt this; nasgate job list shows the time left.");
         while (job.State == PermissionJobState.Running)
         {
             await Console.Error.WriteLineAsync(PlainText.Of($"{job.Path}: {PermissionText.Progress(job)}"));

@@ -58,7 +58,7 @@ internal sealed class JobCommands(Verbs verbs)
         {
             if (!Consent.IsOnTerminal) throw new SettingException($"{remains} To cancel {JobText.Title(job)}, add --yes");
             if (!Consent.Ask($"{remains} Cancel {JobText.Title(job)}?", Console.In, Console.Error))
-                throw new SettingException("the job goes on");
+                throw new SettingException("the job continues");
         }
 
         Print(run, await run.AskAsync<JobReport>($"POST volumes/{run.Volume}/jobs/{job.Id}/cancel"));

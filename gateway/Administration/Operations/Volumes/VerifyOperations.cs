@@ -33,7 +33,7 @@ internal sealed class VerifyOperations(GatewayVolumes volumes, FileServer server
         return reports.Count > 0 ? VerifyReport.Sum(reports) : throw OtherOwner.Of(volumes.Statuses);
     }
 
-    /// <summary>Runs a job, which goes on if the caller does not wait for its end.</summary>
+    /// <summary>Runs a job, which continues if the caller does not wait for its end.</summary>
     /// <param name="path">Null for the whole volume.</param>
     /// <param name="tag">See <see cref="JobRecord.Tag"/>.</param>
     public async Task<VerifyReport?> RunJobAsync(string volume, string? path, string? tag, CancellationToken cancellation)
@@ -48,7 +48,7 @@ internal sealed class VerifyOperations(GatewayVolumes volumes, FileServer server
             FileStatus.NoEntry => null,
             FileStatus.Cancelled => throw OperationException.Conflict("the verification was cancelled"),
             _ when tree.Jobs.Stopping.IsCancellationRequested => throw new OperationException(
-                ErrorCode.Unavailable, $"the verification of {volume} was interrupted", "nasgate job list shows whether it goes on"),
+                ErrorCode.Unavailable, $"the verification of {volume} was interrupted", "nasgate job list shows whether it continues"),
             _ => await RunWithoutRecordAsync(Plan(volume, path, null).Job, cancellation),
         };
     }
