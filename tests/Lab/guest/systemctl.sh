@@ -25,6 +25,7 @@ case "$*" in
     etcd > "$LAB_WORK/etcd.log" 2>&1 &
     ;;
   'enable --now nasgate'*) start "$3" ;;
+  'start nasgate') start nasgate ;;
   'stop nasgate')
     kill "$(< /run/nasgate.pid)"
     flock /run/nasgate.lock true
