@@ -32,7 +32,7 @@ internal sealed class DeletedCommand(Verbs verbs)
     }
 
     /// <summary>Prints the times as <c>restore --at</c> takes them.</summary>
-    private static void WriteTable(IAnsiConsole console, string path, IReadOnlyList<DeletedReport> deleted, string restoreCommand)
+    private static void WriteTable(IAnsiConsole console, string path, List<DeletedReport> deleted, string restoreCommand)
     {
         if (deleted.Count == 0)
         {

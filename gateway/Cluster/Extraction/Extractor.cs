@@ -6,7 +6,7 @@ using Gateway.Replication.Rows;
 namespace Gateway.Cluster.Extraction;
 
 /// <summary>Copies the files of a volume from the directory of one stopped node to a local directory.</summary>
-/// <param name="volume">See <see cref="VolumeChoice"/>.</param>
+/// <param name="volume">See <see cref="FindCopy"/>.</param>
 /// <param name="path">The file or directory of the volume to copy; null for all.</param>
 internal sealed class Extractor(string nodeDirectory, string targetDirectory, string? volume = null, string? path = null)
 {

@@ -1,5 +1,6 @@
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Tables;
@@ -151,6 +152,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
 
         foreach (var (item, mutation) in items.Zip(mutations)) mutation.FoundAs = item.FoundAs;
         var results = await Task.WhenAll(mutations.Select(mutation => tree.Mutations.RunAsync(mutation, cancellation).AsTask()));
+        await Job.YieldThread();
         foreach (var (item, mutation, result) in items.Zip(mutations, results))
         {
             // Files come and go meanwhile.

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Jobs;
@@ -19,6 +20,9 @@ internal abstract class Job(JobRecord record)
 
     /// <summary>Is saved as <see cref="JobRecord.Detail"/>. Any thread reads it.</summary>
     public virtual string? Detail => Record.Detail;
+
+    /// <summary>Await it before long work that follows a mutation. That thread has the replies of other clients still to send.</summary>
+    public static ConfiguredTaskAwaitable YieldThread() => Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
     /// <summary>Stores what the job is to do, in the mutation that adds its record. False refuses it.</summary>
     public abstract bool Begin(MutationContext rows);

@@ -110,6 +110,7 @@ internal sealed class JobRunner(IVolumeStore store, TimeProvider clock) : IAsync
         using var either = CancellationTokenSource.CreateLinkedTokenSource(Stopping, run.Cancellation.Token);
         try
         {
+            await Job.YieldThread();
             status = await job.RunAsync(either.Token);
         }
         catch (OperationCanceledException)

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Tables;
@@ -42,6 +43,7 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
     private async Task<FileStatus> ForEachStepAsync(
         Func<RestoreStep, ValueTask<FileStatus>> take, bool counts, CancellationToken cancellation)
     {
+        await Job.YieldThread();
         var outcome = tree.Store.OpenHistory(job.Moment, out var opened);
         using var past = opened;
         if (past is null) return StoreStatus.Of(outcome);
@@ -92,7 +94,9 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
         }
 
         // A directory may move between quotas only when all accounts are nested as their directories are.
-        return await tree.Quotas.CountAsync(cancellation) ? FileStatus.Ok : FileStatus.Unavailable;
+        var isCounted = await tree.Quotas.CountAsync(cancellation);
+        await Job.YieldThread();
+        return isCounted ? FileStatus.Ok : FileStatus.Unavailable;
     }
 
     private async Task<FileStatus> CommitAsync(CancellationToken cancellation)
@@ -104,6 +108,7 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
         (_batch, _bytes) = ([], 0);
         _scope!.ForgetAncestry();
         if (result.Status == FileStatus.Ok) await _opens.FollowAsync();
+        await Job.YieldThread();
         return result.Status;
     }
 }

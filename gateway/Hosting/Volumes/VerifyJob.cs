@@ -56,6 +56,7 @@ internal sealed class VerifyJob(string volume, OwnedVolume owned, FileTree tree,
     private async Task<VerifyReport> RunForVolumeAsync(CancellationToken cancellation)
     {
         var result = await owned.VerifyAsync(null, null, _progress, cancellation);
+        await YieldThread();
         var report = Describe(result, null, cancellation);
         if (result.HasDamagedRows) return report;
 
@@ -67,6 +68,7 @@ internal sealed class VerifyJob(string volume, OwnedVolume owned, FileTree tree,
     {
         // Buffered data belongs to the file too.
         await tree.FlushAsync();
+        await YieldThread();
         var collected = tree.Slices.Collect([.. PathNames.Of(Record.Path).Select(Encoding.UTF8.GetBytes)], cancellation);
         if (collected.Status != FileStatus.Ok) return null;
 

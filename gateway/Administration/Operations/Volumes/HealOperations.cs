@@ -1,6 +1,7 @@
 using Gateway.Cluster.Reports;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Data;
+using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting.Serving;
 using Gateway.Hosting.Volumes;
@@ -39,6 +40,7 @@ internal sealed class HealOperations(GatewayVolumes volumes, FileServer server)
 
         // Buffered data belongs to the file too.
         await files.FlushAsync();
+        await Job.YieldThread();
         var names = VolumePath.Of(path, volume);
         if (files.Slices.Collect(names, cancellation) is not { Status: FileStatus.Ok } collected) return null;
 

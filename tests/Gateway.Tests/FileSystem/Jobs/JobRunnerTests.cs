@@ -38,6 +38,20 @@ public sealed class JobRunnerTests : HistoryFixture
     }
 
     [Test]
+    public async Task A_job_does_not_hold_the_thread_that_has_completed_its_mutation()
+    {
+        using var isCompleting = new ThreadLocal<bool> { Value = true };
+        var job = new HeldJob(new(JobKind.Verify, 5, "/")) { Work = () => Assert.That(isCompleting.Value, Is.False) };
+        job.Outcome.SetResult(FileStatus.Ok);
+
+        // The store of this fixture completes a mutation on the thread of its caller.
+        var running = Tree.Jobs.RunAsync(job);
+        isCompleting.Value = false;
+
+        Assert.That(await running, Is.EqualTo(FileStatus.Ok));
+    }
+
+    [Test]
     public async Task A_cancellation_binds_the_next_owner()
     {
         var file = await InterruptChangeAsync();
@@ -110,6 +124,8 @@ public sealed class JobRunnerTests : HistoryFixture
 
         public (long Done, long Total) Counts { get; set; }
 
+        public Action? Work { get; init; }
+
         public string? Position { get; init; }
 
         public override (long Done, long Total) Progress => Counts;
@@ -120,6 +136,7 @@ public sealed class JobRunnerTests : HistoryFixture
 
         public override Task<FileStatus> RunAsync(CancellationToken cancellation)
         {
+            Work?.Invoke();
             Begun.SetResult();
             return Outcome.Task.WaitAsync(cancellation);
         }
