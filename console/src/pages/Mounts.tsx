@@ -8,7 +8,8 @@ const browserSystem = /Windows/.test(navigator.userAgent) ? "Windows" : /Mac OS/
 function instructionOf({ system, protocol, line }: Api["MountLine"]) {
   if (system === "macOS") return "In Finder, choose Go > Connect to Server";
   if (system === "Windows") return line.includes("/TCPPORT") ? "In Command Prompt, on Windows 11 24H2 or later" : "In Command Prompt";
-  if (protocol !== "NFS") return line.includes("sec=krb5") ? "SMB, with your Kerberos ticket" : "SMB, as root, with a username and password";
+  if (protocol !== "NFS")
+    return line.includes("sec=krb5") ? "SMB, with your Kerberos ticket" : "SMB, as root, with a username and password";
   return line.includes(",nolock ") ? "NFS, as root; locks stay on the client" : "NFS, as root";
 }
 
