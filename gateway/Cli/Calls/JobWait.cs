@@ -47,7 +47,7 @@ internal sealed class JobWait(Invocation run, string volume)
         {
             var hint = $"see {run.FormatVolumeCommand($"job show {seen.Id}", volume)}";
             if (error is StartException && run.IsLocal)
-                throw new OperationException(ErrorCode.Unavailable, $"{error.Message}. The job continues where the volume is served; {hint}");
+                throw new OperationException(ErrorCode.Unavailable, $"{error.Message}. The next owner resumes the job; {hint}");
 
             var job = await FollowAsync(seen);
             return fromRecord(job) ?? throw OperationException.Conflict($"{JobText.Title(job)} did not complete; {hint}");

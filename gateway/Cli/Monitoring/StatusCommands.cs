@@ -1,6 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
-using Gateway.Administration.Api;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 
@@ -21,9 +19,7 @@ internal sealed class StatusCommands(Verbs verbs)
     {
         var (own, all) = await Reports.GetWholeStatusAsync(run);
         var cluster = all is null ? null : ClusterStatus.Of(all.Items, all.Silent);
-        var json = JsonSerializer.SerializeToNode(own, ApiJson.Options)!;
-        if (cluster is not null) json["cluster"] = JsonSerializer.SerializeToNode(cluster, ApiJson.Options);
-        run.Show(json, console => StatusTables.Write(console, own, cluster));
+        run.Show(new WholeStatus(own, cluster), console => StatusTables.Write(console, own, cluster));
     });
 
     public Command Verify() =>

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
 using Gateway.Administration.Api.Resources;
 using Gateway.Cluster.Reports;
 
@@ -35,4 +37,16 @@ internal sealed record ClusterStatus(
     /// <summary>A volume as each gateway sees it.</summary>
     public List<VolumeReport> ViewsOf(string volume) =>
         [.. Gateways.SelectMany(one => one.Status.Volumes).Where(one => one.Name == volume)];
+}
+
+/// <summary>What <c>status --json</c> prints: the report of one gateway, and the view of the cluster behind its fields.</summary>
+internal sealed record WholeStatus : StatusReport
+{
+    [SetsRequiredMembers]
+    public WholeStatus(StatusReport own, ClusterStatus? cluster)
+        : base(own) => Cluster = cluster;
+
+    [JsonPropertyOrder(1)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ClusterStatus? Cluster { get; }
 }

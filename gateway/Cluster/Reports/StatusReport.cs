@@ -4,7 +4,7 @@ using Gateway.Cluster.Records;
 namespace Gateway.Cluster.Reports;
 
 /// <summary>What <c>nasgate status --json</c> prints. Scripts rely on the names.</summary>
-internal sealed record StatusReport
+internal record StatusReport
 {
     /// <summary>Identifies the cluster.</summary>
     public required string ClusterId { get; init; }

@@ -14,7 +14,7 @@ public sealed class ProtectionSettingTests : CommandFixture
     [Test]
     public async Task Protection_stays_until_it_is_removed_by_name()
     {
-        await RunAsync("export add /hr --directory hr --client 10.0.0.7 --security krb5p,krb5i --tls certificate");
+        await RunAsync("export add /hr --directory hr --client 10.0.0.7 --client 127.0.0.1 --security krb5p,krb5i --tls certificate");
         Assert.That(Errors, Does.Contain("/files reach files of /hr without a Kerberos ticket").And.Contain("domain join").And.Contain("--nfs-client-ca"));
         await UntilAsync(async () => $"{await AskAsync("GET volumes/files/mounts")}".Contains("sec=krb5i,xprtsec=mtls 127.0.0.1:/hr"));
         Assert.That($"{await AskAsync("GET health")}", Does.Contain("no client can use Kerberos"));
