@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Gateway.Protocol.Nfs3;
-using Gateway.Protocol.Smb2;
 using Gateway.SmbClient;
 
 namespace Gateway.Tests.Cli;

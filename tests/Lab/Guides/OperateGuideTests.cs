@@ -10,7 +10,6 @@ public sealed class OperateGuideTests : OperateFixture
     public async Task Addresses_volumes_and_failovers()
     {
         await TypeAsync('a', "nasgate volume add video");
-        foreach (var machine in "abc") await TypeAsync(machine, $"ip address add fd00::{machine}/64 nodad dev $(ip -o route get 10.0.0.99 | cut -d' ' -f3)");
         Assert.That(await TypeAsync('a', Page("addresses").Take("address add"), "yes"), Does.Match("10.0.0.51.*video"));
 
         // It is the alternative to the commands above.
