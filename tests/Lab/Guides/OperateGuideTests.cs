@@ -78,7 +78,7 @@ public sealed class OperateGuideTests : OperateFixture
         await TypeAsync('a', capacity.Take("--protect 3"), "files");
         await TypeAsync('a', "mount --mkdir -t tmpfs tmpfs /mnt/disk2; nasgate file mkdir /old\n" + capacity.Take("disk add"), "files");
         await TypeAsync('a', capacity.Take("4+2", "4+2", "2+1") + capacity.Take("--directory", "4+2", "2+1") + capacity.Take("--voters 5", "5", "3"), "files");
-        Assert.That(await TypeAsync('a', capacity.Take("--protect 1") + "nasgate volume show files", "files"), Does.Contain("protection 1"));
+        Assert.That(await TypeAsync('a', capacity.Take("--protect 1") + "nasgate volume show files", "files"), Does.Contain("1 copy:"));
         await RequireWholeAsync('a');
     }
 
