@@ -15,7 +15,7 @@ public sealed class OperateGuideTests : OperateFixture
         // It is the alternative to the commands above.
         Page("addresses").LeaveOut("--address");
 
-        await TypeAsync('a', "nasgate export set /files --client 10.0.0.0/24; nasgate volume remove video --yes --force");
+        await TypeAsync('a', "nasgate export set /files --client 10.0.0.0/24; nasgate share add team; nasgate volume remove video --yes --force");
         foreach (var line in Lines(Page("failover").Take("drill") + Page("failover").Take("volume move") + Page("failover").Take("majority-reads")))
         {
             await SettleAsync('a');
