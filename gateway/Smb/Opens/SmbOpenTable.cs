@@ -106,6 +106,9 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
 
         lock (_sync)
         {
+            // A request that its client has given up must not hold the open for a moment: the repeated one would not find it.
+            if (tree.Session.State == SmbSessionState.Ended)
+                return tree.IsDisconnected ? NtStatus.NetworkNameDeleted : NtStatus.UserSessionDeleted;
             if (!open.TryReattach(tree))
                 return NtStatus.ObjectNameNotFound;
             _away--;
@@ -116,7 +119,7 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
 
         open.CatchUp();
 
-        // Checked only now, as for new opens. Otherwise the open could neither be closed nor reconnected.
+        // Checked again, as for new opens. Otherwise the open could neither be closed nor reconnected.
         if (tree.Session.State != SmbSessionState.Ended && !tree.IsDisconnected)
             return NtStatus.Success;
 

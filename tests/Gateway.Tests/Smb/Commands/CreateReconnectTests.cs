@@ -39,6 +39,26 @@ public sealed class CreateReconnectTests : PersistentHost
         Assert.That(Host.Tree.Opens.PersistentCount, Is.Zero);
     }
 
+    /// <summary>Without a majority, the requests of several sessions wait. They all continue when it is back.</summary>
+    [Test]
+    public async Task A_request_of_an_ended_session_does_not_hide_the_open_from_the_next()
+    {
+        var session = Enter();
+        var file = Persist(session);
+        var open = Host.Server.Opens.ListAll().Single();
+        var ended = open.Tree;
+        for (var round = 0; round < 20; round++)
+        {
+            session.Link.Break();
+            await Eventually.HoldsAsync(() => open.Session is null);
+            session = Enter();
+            var reconnecting = Task.Run(() => Reconnect(session, file).Status);
+            while (!reconnecting.IsCompleted) await Host.Server.Opens.ReattachAsync(open, ended);
+
+            Assert.That(await reconnecting, Is.EqualTo(NtStatus.Success));
+        }
+    }
+
     /// <summary>A gateway wakes up after a pause, and another one has the volume and the open by now.</summary>
     [Test]
     public async Task Who_does_not_own_the_volume_any_more_does_not_say_that_the_open_is_gone([Values] bool isKnown)
