@@ -1,6 +1,7 @@
 import { type Api, ask, url } from "../api";
 import { Restore } from "../files/Restore";
 import { undo } from "../permissions/Job";
+import { previewAccess } from "../permissions/Preview";
 import type { PageProps } from "../place";
 import { useResource } from "../polling";
 import { command, count, duration, plain, size, utc, when } from "../text";
@@ -50,6 +51,15 @@ const cancel = (volume: string, { id, kind, path }: Job) =>
     },
   });
 
+/** The job may be old, so its undo can do much more than the job did. */
+const undoLater = (volume: string, path: string, at: string) =>
+  action({
+    ...undo(volume, { path, recursive: true }, at),
+    details: <p class="note warning">Files and folders in it that were closed since then open again.</p>,
+    grave: true,
+    preview: () => previewAccess(url`POST volumes/${volume}/permissions/restore/preview?path=${path}`, { at: utc(at), recursive: true }),
+  });
+
 function Progress({ of: { kind, state, done, total, secondsLeft, problem } }: { of: Job }) {
   const whole = kind === "verify" ? size(total) : count(total, "item");
   const part = `${Math.floor((100 * done) / (total || 1))}% of ${whole}`;
@@ -74,7 +84,7 @@ function Actions({ volume, job }: { volume: string; job: Job }) {
       </button>
     );
   if (!job.undo || state === "cancelling") return null;
-  if (kind === "permissions") return <Do needs="administrator" label="Undo" action={undo(volume, { path, recursive: true }, job.undo)} />;
+  if (kind === "permissions") return <Do needs="administrator" label="Undo" action={undoLater(volume, path, job.undo)} />;
   return job.restore?.replaces ? <Restore label="Undo" volume={volume} path={path} at={utc(job.undo)} /> : null;
 }
 

@@ -275,7 +275,12 @@ public sealed class ConsoleActionTests : ConsoleFixture
         await Expect(Console.Dialog).ToContainTextAsync("All replicas match");
         await ConsolePage.PressAsync(Console.Dialog, "Close");
 
-        Assert.That(await Console.TryAsync(Console.Row("recent jobs", "Change of permissions").First, "Undo"), Does.Contain("Changed the permissions"));
+        await ConsolePage.PressAsync(Console.Row("recent jobs", "Change of permissions").First, "Undo");
+        await ConsolePage.SubmitAsync(Console.Dialog);
+        await Expect(Console.Dialog).ToContainTextAsync("will be able to read");
+        await Console.InspectAsync("job-undo");
+        await ConsolePage.SubmitAsync(Console.Dialog);
+        await Expect(Console.Dialog).ToContainTextAsync("Changed the permissions");
         Assert.That(await Nasgate.ShellAsync("nasgate permission show /undone"), Does.Not.Contain("write: admin"));
     }
 
