@@ -3,8 +3,6 @@ namespace Gateway.FileSystem;
 /// <summary>A file system that a name can lead into: the live tree of a volume, or a tree of its history.</summary>
 public interface IFileTree
 {
-    InodeId Root { get; }
-
     /// <summary>Creates and verifies the file handles that clients get.</summary>
     HandleSeal Handles { get; }
 }

@@ -7,7 +7,6 @@ namespace Gateway.Protocol.Ntlm;
 public static class NtlmMessage
 {
     internal const int TypeOffset = 8;
-    internal const int FieldBytes = 8;
 
     /// <summary>"NTLMSSP" and a zero, at the start of every message.</summary>
     public static ReadOnlySpan<byte> Signature => "NTLMSSP\0"u8;

@@ -12,8 +12,6 @@ public static class EmptyMessage
 
     public const int BodyBytes = 4;
 
-    public static bool TryParse(ReadOnlySpan<byte> message) => MessageBody.TryTake(message, StructureSize, BodyBytes, out _);
-
     public static void Write(Span<byte> body)
     {
         body[..BodyBytes].Clear();

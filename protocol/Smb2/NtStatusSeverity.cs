@@ -8,9 +8,6 @@ public static class NtStatusSeverity
         /// <summary>STATUS_SEVERITY_ERROR: the response has the error body of MS-SMB2 2.2.2.</summary>
         public bool IsError => (uint)status >> 30 == 3;
 
-        /// <summary>STATUS_SEVERITY_WARNING: done in part, e.g. <see cref="NtStatus.BufferOverflow"/>.</summary>
-        public bool IsWarning => (uint)status >> 30 == 2;
-
         public bool IsSuccess => (uint)status >> 30 == 0;
     }
 }

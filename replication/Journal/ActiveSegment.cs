@@ -36,8 +36,6 @@ internal sealed class ActiveSegment
 
     public bool HasUnflushed => DurableEnd < End;
 
-    public long RoomBytes => Segment.Bytes - End;
-
     public void Add(in GroupHeader header)
     {
         header.Write(_table.AsSpan(Ordinal * GroupHeader.Bytes));

@@ -51,17 +51,6 @@ public sealed partial class JournalLog : IJournalLog
     /// <summary>Damaged entries that were replaced.</summary>
     public long DamageRepaired { get; private set; }
 
-    /// <summary>Bytes of all segment files.</summary>
-    public long FileBytes
-    {
-        get
-        {
-            long bytes = 0;
-            foreach (var segment in _segments) bytes += segment.Bytes;
-            return bytes;
-        }
-    }
-
     /// <summary>Recovers the log from its files, or starts an empty one.</summary>
     /// <exception cref="DiskException">The disk is full or failed.</exception>
     public static JournalLog Open(IDisk disk, JournalLogOptions options)

@@ -20,12 +20,6 @@ internal sealed record JournalSnapshot
 
     public required long DamageRepaired { get; init; }
 
-    public required int Alarms { get; init; }
-
-    public required long FlushedBytes { get; init; }
-
-    public required long Flushes { get; init; }
-
     public required int FlushMicroseconds { get; init; }
 
     /// <summary>Why a request about this volume is not served; null when it is.</summary>

@@ -40,8 +40,6 @@ internal sealed class JournalThread
     private readonly Thread _thread;
     private long _flushStarted;
     private long _freeSpaceRead;
-    private long _flushes;
-    private long _flushedBytes;
     private double _flushMicroseconds;
     private int _alarms;
     private bool _isRetired;
@@ -170,8 +168,6 @@ internal sealed class JournalThread
             _core.Stalled = elapsed > StallAfter;
             if (_core.Stalled) Log.SlowFlush(_logger, elapsed.TotalSeconds);
             _flushMicroseconds += (elapsed.TotalMicroseconds - _flushMicroseconds) / 16;
-            _flushes++;
-            _flushedBytes += bytes;
             _flushed();
         }
 
@@ -202,9 +198,6 @@ internal sealed class JournalThread
         DamagedEntries = _log.Damaged.Count,
         DamageFound = _log.DamageFound,
         DamageRepaired = _log.DamageRepaired,
-        Alarms = _core.Alarms,
-        FlushedBytes = _flushedBytes,
-        Flushes = _flushes,
         FlushMicroseconds = (int)_flushMicroseconds,
     };
 }

@@ -39,9 +39,6 @@ public sealed class NodeStateFile : INodeStateStore, IDisposable
     /// <summary>A hash of the name of the node that the directory belongs to.</summary>
     public ulong NameHash => _identity.NameHash;
 
-    /// <summary>True when the superblock did not exist, or both copies were unreadable: a new incarnation.</summary>
-    public bool IsNew { get; private init; }
-
     /// <summary>Opens the superblock; makes one of a new incarnation when there is none that can be read.</summary>
     /// <param name="disk">The node's directory.</param>
     /// <param name="cluster">For a new superblock.</param>
@@ -64,7 +61,7 @@ public sealed class NodeStateFile : INodeStateStore, IDisposable
 
         disk.Rename(PartialName, FileName);
         disk.SyncDirectory();
-        return new NodeStateFile(disk.Open(FileName), identity, 1, null) { IsNew = true };
+        return new NodeStateFile(disk.Open(FileName), identity, 1, null);
     }
 
     public NodeState? Load() => _state;

@@ -41,7 +41,6 @@ internal static class NodeStandingView
             DamageFound = peer.DamageFound + condition.EntryDamageFound,
             DamageRepaired = peer.DamageRepaired + condition.EntryDamageRepaired,
             DamagedEntries = condition.DamagedEntries,
-            FlushMicroseconds = condition.FlushMicroseconds,
         };
     }
 

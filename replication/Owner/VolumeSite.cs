@@ -116,7 +116,7 @@ internal sealed class VolumeSite : IAsyncDisposable
         if (Peers.Find(node) is { } known) return known;
         if (await FindAddressAsync(node, cancellation) is not { } address) return null;
 
-        var peer = new NodePeer(Peers.NewSlot(), Record.VolumeId, address, Options, Time, _logger) { IsLearner = true };
+        var peer = new NodePeer(Record.VolumeId, address, Options, Time, _logger) { IsLearner = true };
         Peers.Add(peer);
         peer.Start();
         return peer;

@@ -39,8 +39,6 @@ public sealed record VolumeStatus
 
     public required long ReadBytes { get; init; }
 
-    public required long HedgedReads { get; init; }
-
     public required long HealedSlices { get; init; }
 
     public required long HealedBytes { get; init; }
@@ -198,6 +196,4 @@ public sealed record NodeStanding
 
     /// <summary>Journal entries that are damaged at the moment, as far as the node knows.</summary>
     public required int DamagedEntries { get; init; }
-
-    public required int FlushMicroseconds { get; init; }
 }

@@ -70,7 +70,6 @@ internal sealed class JournalFeed(OwnerContext context)
             return;
         }
 
-        if (reply.Position.Index > stream.Match) stream.Measure(context.Now - sentAt);
         stream.Matched(reply.Position, context.Now);
         if (!stream.Counts) stream.CaughtUp = IsCaughtUp(stream);
     }

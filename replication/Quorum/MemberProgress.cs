@@ -19,8 +19,6 @@ public readonly record struct MemberProgress
     /// <summary>It is unknown where its log ends, or it is being sent entries that the owner no longer has in memory.</summary>
     public bool IsBehind { get; init; }
 
-    public required ulong Nonce { get; init; }
-
     public required LimboReason Limbo { get; init; }
 
     /// <summary>The node accepts no entries, or has only space for changes that free space.</summary>
@@ -30,9 +28,4 @@ public readonly record struct MemberProgress
 
     /// <summary>Owner's clock when the last reply arrived, nanoseconds; 0 when none did.</summary>
     public required long LastReplyAt { get; init; }
-
-    /// <summary>Smoothed time from sending to acknowledgement, nanoseconds.</summary>
-    public required long AckNanoseconds { get; init; }
-
-    public required Disks.DiskSpace Space { get; init; }
 }

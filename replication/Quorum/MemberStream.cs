@@ -67,8 +67,6 @@ internal sealed class MemberStream(int slot, VolumeMember member)
 
     public long LastReplyAt { get; set; }
 
-    public long AckNanoseconds { get; private set; }
-
     public LimboReason Limbo { get; set; }
 
     public bool Stalled { get; set; }
@@ -182,7 +180,6 @@ internal sealed class MemberStream(int slot, VolumeMember member)
         NodeId = Member.NodeId,
         Incarnation = Member.Incarnation,
         MatchIndex = Match,
-        Nonce = Nonce,
         Counts = Counts,
         CaughtUp = CaughtUp,
         IsBehind = Probing || CatchUp is not null,
@@ -190,12 +187,7 @@ internal sealed class MemberStream(int slot, VolumeMember member)
         Full = Full || !HasRoom,
         Stalled = Stalled,
         LastReplyAt = LastReplyAt,
-        AckNanoseconds = AckNanoseconds,
-        Space = Space,
     };
-
-    public void Measure(long nanoseconds) =>
-        AckNanoseconds = AckNanoseconds == 0 ? nanoseconds : AckNanoseconds + (nanoseconds - AckNanoseconds) / 8;
 }
 
 /// <summary>A fetch from <paramref name="Source"/> for a member that is behind the ring.</summary>

@@ -30,8 +30,6 @@ internal sealed class SliceCommitLoop(
 
     public SliceSpace FreeSpace => writer.FreeSpace;
 
-    public long CompactedBytes => compaction.BytesMoved;
-
     /// <summary>Nothing is left to do until the next write or discard.</summary>
     public bool IsResting => Stopwatch.GetElapsedTime(_workedAt) > RestAfter;
 

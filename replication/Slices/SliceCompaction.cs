@@ -24,9 +24,6 @@ internal sealed class SliceCompaction(
     /// <summary>The last call of <see cref="Move"/> left a segment without live slices.</summary>
     public bool HasEmptied { get; private set; }
 
-    /// <summary>Bytes that compaction wrote.</summary>
-    public long BytesMoved { get; private set; }
-
     /// <summary>Finds out what the segments found at start take, and gives back what they never used.</summary>
     public void Measure()
     {
@@ -85,7 +82,6 @@ internal sealed class SliceCompaction(
         writer.Flush();
         foreach (var (id, from, to) in _moves) catalog.Move(id, from, to);
         _moves.Clear();
-        BytesMoved += moved;
         HasEmptied = chosen.LiveBytes == 0;
         if (!mayGoOn || HasEmptied || _nextRecord == chosen.Records.Count) _chosen = null;
         return moved;

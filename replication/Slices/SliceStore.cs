@@ -4,7 +4,7 @@ namespace Gateway.Replication.Slices;
 
 /// <summary>Counters of a <see cref="SliceStore"/>. Bytes are those of the slices, without headers.</summary>
 public readonly record struct SliceStoreStatus(
-    long Slices, long SliceBytes, int Damaged, long DamageFound, long DamageRepaired, long AvailableBytes, long CompactedBytes);
+    long Slices, long SliceBytes, int Damaged, long DamageFound, long DamageRepaired, long AvailableBytes);
 
 /// <summary>
 /// The slices of one node, in append-only segment files (journal-format.md), with an index in memory. One flush makes a group of
@@ -66,7 +66,7 @@ public sealed class SliceStore : IDisposable
         {
             var (count, bytes, damaged) = _catalog.Totals;
             return new SliceStoreStatus(
-                count, bytes, damaged, _catalog.DamageFound, _catalog.DamageRepaired, FreeSpace.AvailableBytes, _loop.CompactedBytes);
+                count, bytes, damaged, _catalog.DamageFound, _catalog.DamageRepaired, FreeSpace.AvailableBytes);
         }
     }
 
@@ -74,8 +74,6 @@ public sealed class SliceStore : IDisposable
     public SliceSpace FreeSpace => _freeSpace;
 
     public DiskSpace DiskSpace => _disk.Space;
-
-    public long ReserveBytes => _options.ReserveBytes;
 
     /// <summary>Recovers the slices from their segments, or starts with none.</summary>
     /// <param name="options">Shape and limits.</param>

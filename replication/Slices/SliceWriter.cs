@@ -43,8 +43,6 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         }
     }
 
-    public bool IsActive(SliceSegment segment) => segment == _active;
-
     /// <summary>Footer and end mark are on the medium: no start takes bytes that are missing in a record for a torn write.</summary>
     public bool IsSealedForGood(SliceSegment segment) => segment is { IsSealed: true, HasEndMark: true } && !_touched.Contains(segment);
 

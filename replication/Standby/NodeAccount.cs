@@ -34,11 +34,7 @@ internal sealed record NodeAccount
     /// <summary>The highest epoch whose owner gave up in good order.</summary>
     public required ulong ReleasedEpoch { get; init; }
 
-    public required ulong PromisedEpoch { get; init; }
-
     public required ulong CommitHint { get; init; }
-
-    public required LogBase Base { get; init; }
 
     public static NodeAccount Of(string node, TailReply reply, long receivedAt, int leaseMilliseconds) => new()
     {
@@ -50,9 +46,7 @@ internal sealed record NodeAccount
             : null,
         HeartbeatEpoch = reply.HeartbeatEpoch,
         ReleasedEpoch = reply.ReleasedEpoch,
-        PromisedEpoch = reply.Header.PromisedEpoch,
         CommitHint = reply.CommitHint,
-        Base = reply.Base,
     };
 
     /// <summary>This report as the successor of another one of the same node, which arrived the given time before it.</summary>

@@ -43,8 +43,6 @@ internal sealed class ReplyTable(SipHash hash)
     /// <summary>No entry has a later clock.</summary>
     private long _latestClock;
 
-    public int Count => _byAge.Count;
-
     /// <summary>
     /// True when the request was answered before. If it succeeded then, the reply holds the original bytes and the result has only a
     /// status.

@@ -36,11 +36,6 @@ public sealed class TreeChanges
         lock (_sync) _listeners = [.. _listeners, listener];
     }
 
-    public void Remove(TreeListener listener)
-    {
-        lock (_sync) _listeners = Array.FindAll(_listeners, other => other != listener);
-    }
-
     /// <summary>Takes the next sequence number. It must be passed to <see cref="Publish(ulong, IReadOnlyList{TreeChange})"/>.</summary>
     internal ulong TakeSequenceNumber()
     {

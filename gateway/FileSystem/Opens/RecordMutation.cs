@@ -13,14 +13,10 @@ internal sealed class RecordMutation(OpenedFile file, Action<MutationContext>? c
     /// <summary>Rows of opens are few and small, and without them no file on a full volume could be opened for deletion.</summary>
     public override bool FreesSpace => true;
 
-    /// <summary>False when the change was not made.</summary>
-    public bool HasRun { get; private set; }
-
     public override void Execute(MutationContext context)
     {
         lock (file.Sync)
         {
-            HasRun = true;
             change?.Invoke(context);
             file.Record(context);
         }

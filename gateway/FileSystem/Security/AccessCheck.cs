@@ -80,11 +80,6 @@ public static class AccessCheck
     public static bool Allows(SecurityDescriptor descriptor, SecurityToken token, AccessMask desired, out AccessMask granted) =>
         Allows(Granted(descriptor, token), desired, out granted);
 
-    /// <summary>The same for an inode found in <paramref name="directory"/>.</summary>
-    public static bool Allows(
-        SecurityDescriptor descriptor, SecurityDescriptor? directory, SecurityToken token, AccessMask desired, out AccessMask granted) =>
-        Allows(Granted(descriptor, directory, token), desired, out granted);
-
     /// <summary>The same when the available rights are already known.</summary>
     public static bool Allows(AccessMask available, AccessMask desired, out AccessMask granted)
     {

@@ -14,10 +14,6 @@ public static class ModeMapping
     /// <summary>The rights that the write bit requires. With less, NFS would allow something that the DACL does not.</summary>
     private const AccessMask WriteNeeds = AccessMask.WriteData | AccessMask.AppendData;
 
-    /// <summary>The descriptor that is equivalent to the permission bits.</summary>
-    public static SecurityDescriptor FromMode(in InodeAttributes attributes, SidMap sids) =>
-        FromMode(attributes.Uid, attributes.Gid, attributes.Mode, attributes.Type == InodeType.Directory, sids);
-
     public static SecurityDescriptor FromMode(uint uid, uint gid, uint mode, bool directory, SidMap sids) =>
         PosixMapping.ToDescriptor(new PosixAcls(PosixAcl.OfMode(mode), null), uid, gid, (mode & Sticky) != 0, directory, sids);
 

@@ -7,8 +7,6 @@ internal sealed class GssException(uint major, int minor) : Exception(Describe(m
 {
     public const int FirstKerberosError = -1765328384;
 
-    public uint Major { get; } = major;
-
     public int Minor { get; } = minor;
 
     /// <summary>The error code of RFC 4120 7.5.9, if it is one.</summary>

@@ -6,7 +6,4 @@ namespace Gateway.Network.Addresses;
 /// <param name="what">The operation, to complete "cannot … ".</param>
 /// <param name="errno">The kernel's reason.</param>
 internal sealed class NetworkRefusedException(string what, int errno)
-    : IOException($"cannot {what}: {Marshal.GetPInvokeErrorMessage(errno)}")
-{
-    public int Errno => errno;
-}
+    : IOException($"cannot {what}: {Marshal.GetPInvokeErrorMessage(errno)}");

@@ -94,8 +94,6 @@ internal sealed class RpcContext : IThreadPoolWorkItem
 
     internal bool ProtectsResults => Caller.Flavor is RpcAuthFlavor.Krb5i or RpcAuthFlavor.Krb5p;
 
-    internal bool IsDropped => _dropped;
-
     internal bool IsDisconnecting { get; private set; }
 
     internal ReadOnlySpan<byte> Record => _request.AsSpan(0, RequestBytes);

@@ -5,9 +5,6 @@ namespace Gateway.Smb.Connections;
 // Pending requests and their interim responses.
 internal sealed partial class RequestFlow
 {
-    /// <summary>Requests that were answered with STATUS_PENDING and are not complete.</summary>
-    public int PendingCount => _running.PendingCount;
-
     /// <summary>
     /// For handlers that must wait: sends STATUS_PENDING, once (MS-SMB2 3.3.4.2). Actions that were deferred until the response run now,
     /// because the request may depend on them.

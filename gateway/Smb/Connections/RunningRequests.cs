@@ -10,14 +10,6 @@ internal sealed class RunningRequests
     private ulong _lastAsyncId;
     private bool _isCancelled;
 
-    public int PendingCount
-    {
-        get
-        {
-            lock (_gate) return _pending.Count;
-        }
-    }
-
     /// <summary>Whether <see cref="CancelAll"/> has been called.</summary>
     public bool AreCancelled
     {

@@ -55,8 +55,6 @@ internal sealed partial class SmbConnection : IDisposable
 
     public Guid ClientGuid => Negotiation.ClientGuid;
 
-    public Smb2Capabilities ClientCapabilities => Negotiation.ClientCapabilities;
-
     /// <summary>True when a request may cost several credits and be larger than 64 KiB.</summary>
     public bool IsMultiCredit => Negotiation.IsMultiCredit;
 

@@ -27,9 +27,6 @@ internal sealed class SmbConnectionHandler : IDisposable
 
     public int OpenConnections => _connections.Count;
 
-    /// <summary>A momentary count: connections open and close concurrently.</summary>
-    public IEnumerable<SmbConnection> Connections => _connections.Values;
-
     public async Task ServeAsync(TcpConnection connection)
     {
         var address = connection.Remote.Address;

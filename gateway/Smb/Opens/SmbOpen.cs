@@ -97,8 +97,6 @@ internal sealed partial class SmbOpen
     /// <summary>The state of the commands that query and set information.</summary>
     public QueryState Queries { get; }
 
-    public bool IsDirectory => File is { IsDirectory: true };
-
     /// <summary>Listings through the open include the Finder's attributes.</summary>
     public bool ReadsAppleAttributes => _session is { ReadsAppleAttributes: true };
 

@@ -130,10 +130,6 @@ internal sealed class Pipe : IDisposable
         _server.Leave();
     }
 
-    /// <inheritdoc cref="PipeServer.TryOpen"/>
-    public static NtStatus TryOpen(SmbRequest request, string name, out Pipe? pipe) =>
-        request.Server.Pipes.TryOpen(name, PipeCaller.Of(request.Session), out pipe);
-
     /// <inheritdoc cref="PipeServer.Exists"/>
     public static bool Exists(string name) => PipeServer.Exists(name);
 

@@ -68,9 +68,6 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
     /// <summary>Listings include the Finder's attributes, as negotiated in the AAPL context of a CREATE.</summary>
     public bool ReadsAppleAttributes { get; set; }
 
-    /// <summary>For protocols in a pipe.</summary>
-    public ReadOnlyMemory<byte> ApplicationKey { get; private set; }
-
     /// <summary>Decrypts requests; null without encryption.</summary>
     public Smb2Cipher? Decryptor { get; private set; }
 
@@ -108,7 +105,6 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
     {
         Volatile.Write(ref _identity, new Identity(user, token));
         FirstUser = user;
-        ApplicationKey = keys.Application;
         Signer = new Smb2Signer(Negotiation.SigningAlgorithm, keys.Signing);
         if (keys.Decryption is null || keys.Encryption is null) return;
 

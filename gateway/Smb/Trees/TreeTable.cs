@@ -11,14 +11,6 @@ internal sealed class TreeTable
     private readonly Dictionary<uint, TreeConnect> _trees = [];
     private uint _lastId;
 
-    public int Count
-    {
-        get
-        {
-            lock (_gate) return _trees.Count;
-        }
-    }
-
     public bool TryGet(uint id, [NotNullWhen(true)] out TreeConnect? tree)
     {
         lock (_gate) return _trees.TryGetValue(id, out tree);

@@ -23,8 +23,6 @@ internal sealed partial class GatewayMetrics
 
     public long RpcBytesOut => Volatile.Read(ref _rpcBytesOut);
 
-    public IReadOnlyList<RpcProgramCounters> RpcPrograms => _programs;
-
     /// <summary>Returns the counters of a program, always the same ones for the same name.</summary>
     public RpcProgramCounters CountersOf(string program)
     {

@@ -12,7 +12,6 @@ namespace Gateway.Protocol.Smb2.Information;
 internal readonly record struct DirectoryRecordLayout
 {
     public const int FileIndex = 4;
-    public const int CommonBytes = 64;
     public const int ShortNameBytesMax = 24;
 
     /// <summary>Of the name; also the bytes of the record without it.</summary>

@@ -107,9 +107,6 @@ internal sealed partial class OwnerHost : IJournal, IJournalReceiver, IAsyncDisp
     /// <inheritdoc cref="OwnerCore.JournalIsFull"/>
     public bool JournalIsFull => _core.JournalIsFull;
 
-    /// <summary>The control record whose members count at the moment.</summary>
-    public VolumeRecord Record => _core.Record;
-
     /// <summary>Progress of a member or learner; all zero for other nodes.</summary>
     public MemberProgress ProgressOf(string node) => _core.SlotOf(node) is { } slot ? _core.ProgressOf(slot) : default;
 

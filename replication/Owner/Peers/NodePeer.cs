@@ -24,8 +24,7 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
     private int _busy;
     private volatile bool _isOverdue;
 
-    public NodePeer(
-        int slot, Guid volume, NodeAddress address, ReplicationOptions options, TimeProvider time, ILogger logger)
+    public NodePeer(Guid volume, NodeAddress address, ReplicationOptions options, TimeProvider time, ILogger logger)
     {
         var link = new NodeLinkOptions
         {
@@ -34,15 +33,12 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
             Connector = address.Connector,
             Trust = options.Trust,
         };
-        (Slot, Address) = (slot, address);
+        Address = address;
         _journal = new NodeLink(link, this, time, logger);
         Slices = new NodeLink(link, this, time, logger);
         Stragglers = new ByteBudget(options.StragglerBytesMax);
         Latency = new LatencyTrack(time);
     }
-
-    /// <summary>Number of this peer within the gateway.</summary>
-    public int Slot { get; }
 
     /// <summary>The node is no member, and counts for no majority. It may receive the journal so that it can become one.</summary>
     public bool IsLearner { get; set; }

@@ -17,7 +17,6 @@ internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
 {
     private volatile View _view;
     private IRowStore? _rows;
-    private int _slots;
 
     public VolumePeers(VolumeRecord record) => _view = new View(record, [], new SliceLayout(record, []));
 
@@ -51,9 +50,6 @@ internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
     public int Count => _view.All.Length;
 
     public NodePeer this[int index] => _view.All[index];
-
-    /// <summary>Returns the next number for a peer. No number is used twice.</summary>
-    public int NewSlot() => _slots++;
 
     public NodePeer? Find(string node) => _view.All.FirstOrDefault(peer => peer.Node == node);
 

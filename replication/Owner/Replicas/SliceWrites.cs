@@ -32,7 +32,6 @@ internal sealed class SliceWrites(
     private readonly Lock _gate = new();
     private ulong _lastSequence;
     private long _writtenBytes;
-    private long _writtenSlices;
 
     public long WrittenBytes => Interlocked.Read(ref _writtenBytes);
 
@@ -41,8 +40,6 @@ internal sealed class SliceWrites(
 
     /// <summary>The last id of this epoch that was used for a slice on the data members.</summary>
     public SliceId LastId => new(volume.Epoch, Volatile.Read(ref _lastSequence));
-
-    public long WrittenSlices => Interlocked.Read(ref _writtenSlices);
 
     /// <summary>Later slices on the data members are in another tray than the earlier ones.</summary>
     public void SkipToNextTray()
@@ -84,7 +81,6 @@ internal sealed class SliceWrites(
         }
 
         Interlocked.Add(ref _writtenBytes, data.Length);
-        Interlocked.Increment(ref _writtenSlices);
         return written;
     }
 

@@ -20,9 +20,9 @@ internal sealed class RunFile
     private int _readers;
     private bool _isDropped;
 
-    private RunFile(string path, uint first, uint last, uint lastMoment, LmdbDamage damage)
+    private RunFile(string path, uint first, uint last, LmdbDamage damage)
     {
-        (Path, First, Last, LastMoment, _damage) = (path, first, last, lastMoment, damage);
+        (Path, First, Last, _damage) = (path, first, last, damage);
         Bytes = new FileInfo(path).Length;
         Lmdb.Check(Lmdb.CreateEnvironment(out _environment), "env_create");
         try
@@ -48,9 +48,6 @@ internal sealed class RunFile
 
     public uint Last { get; }
 
-    /// <summary>No old value is from a later moment.</summary>
-    public uint LastMoment { get; }
-
     public long Bytes { get; }
 
     public uint Runs => Last - First + 1;
@@ -64,12 +61,12 @@ internal sealed class RunFile
     {
         var name = System.IO.Path.GetFileNameWithoutExtension(path);
         if (name.Length != NameBytes || !TryRead(name, 0, out var first) || !TryRead(name, 1, out var last)
-            || !TryRead(name, 2, out var moment) || first > last)
+            || !TryRead(name, 2, out _) || first > last)
         {
             return null;
         }
 
-        return new RunFile(path, first, last, moment, damage);
+        return new RunFile(path, first, last, damage);
     }
 
     /// <summary>Null when the file has been dropped.</summary>

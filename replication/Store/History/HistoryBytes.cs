@@ -11,8 +11,6 @@ public sealed record HistoryBytes(long Window, long Named, IReadOnlyDictionary<s
 {
     public static HistoryBytes None { get; } = new(0, 0, new Dictionary<string, long>());
 
-    public long All => Window + Named;
-
     public static HistoryBytes Count(IRowReader rows)
     {
         var all = Snapshot.ReadAll(rows);

@@ -172,7 +172,6 @@ public sealed class StatusJsonTests
         ReclaimableBytes = 3,
         WrittenBytes = 17,
         ReadBytes = 18,
-        HedgedReads = 21,
         HealedSlices = 22,
         HealedBytes = 23,
         OrphansFreed = 24,
@@ -211,6 +210,5 @@ public sealed class StatusJsonTests
         DamageFound = 36,
         DamageRepaired = 37,
         DamagedEntries = 38,
-        FlushMicroseconds = 39,
     };
 }

@@ -89,7 +89,6 @@ public sealed class VolumePlacesTests
         Space = default,
         WrittenBytes = 0,
         ReadBytes = 0,
-        HedgedReads = 0,
         HealedSlices = 0,
         HealedBytes = 0,
         OrphansFreed = 0,

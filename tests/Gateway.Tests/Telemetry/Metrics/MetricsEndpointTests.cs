@@ -211,7 +211,6 @@ public sealed class MetricsEndpointTests
         History = new() { Window = TimeSpan.FromDays(7), Since = default, Bytes = 0, IsShortened = true, Names = 0, NamedBytes = 0 },
         WrittenBytes = 70,
         ReadBytes = 0,
-        HedgedReads = 0,
         HealedSlices = 0,
         HealedBytes = 0,
         OrphansFreed = 0,
@@ -237,7 +236,6 @@ public sealed class MetricsEndpointTests
         DamageFound = 0,
         DamageRepaired = 0,
         DamagedEntries = 0,
-        FlushMicroseconds = 0,
     };
 
     // name{label="value",…} number [timestamp]

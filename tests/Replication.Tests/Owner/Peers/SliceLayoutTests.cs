@@ -120,6 +120,6 @@ public sealed class SliceLayoutTests : IAsyncDisposable
     {
         var address = new NodeAddress(name, "127.0.0.1", 1);
         var options = new ReplicationOptions { Volume = "v", Nodes = [address], Trust = TestCluster.Trust, OwnerAddress = "test", RowsDirectory = "unused" };
-        _peers.Add(new NodePeer(_peers.NewSlot(), Guid.Empty, address, options, TimeProvider.System, NullLogger.Instance));
+        _peers.Add(new NodePeer(Guid.Empty, address, options, TimeProvider.System, NullLogger.Instance));
     }
 }

@@ -112,7 +112,7 @@ public sealed class NodeSpaceTests
         var peers = new VolumePeers(record);
         foreach (var (node, told) in options.Nodes.Zip(nodes))
         {
-            peers.Add(new NodePeer(peers.NewSlot(), Guid.Empty, node, options, TimeProvider.System, NullLogger.Instance)
+            peers.Add(new NodePeer(Guid.Empty, node, options, TimeProvider.System, NullLogger.Instance)
             {
                 FreeSpace = new NodeFreeSpace(told.Disk, told.SharedBytes, told.OwnBytes),
                 Condition = told.IsAway

@@ -45,7 +45,7 @@ public sealed class OwnNodeTests
         var record = VolumePeers.None.Record with { Members = [.. options.Nodes.Select(node => new VolumeMember(node.Node, 1))] };
         _peers = new VolumePeers(record);
         foreach (var node in options.Nodes)
-            _peers.Add(new NodePeer(_peers.NewSlot(), Guid.Empty, node, options, TimeProvider.System, NullLogger.Instance));
+            _peers.Add(new NodePeer(Guid.Empty, node, options, TimeProvider.System, NullLogger.Instance));
 
         _peers.Use(record);
         foreach (var peer in _peers) peer.Start();

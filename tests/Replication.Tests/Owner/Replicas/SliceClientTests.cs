@@ -63,7 +63,7 @@ public sealed class SliceClientTests(LinkKind kind)
         foreach (var node in options.Nodes)
         {
             _peers.Add(new NodePeer(
-                _peers.NewSlot(), Guid.Empty, node, options, TimeProvider.System, NullLogger.Instance));
+                Guid.Empty, node, options, TimeProvider.System, NullLogger.Instance));
         }
 
         _peers.Use(record);
