@@ -17,11 +17,7 @@ public readonly record struct CloseRequest(FileId File, bool QueryAttributes)
     public static bool TryParse(ReadOnlySpan<byte> message, out CloseRequest request)
     {
         request = default;
-        if (message.Length < Smb2Header.Bytes + BodyBytes)
-            return false;
-        var body = message[Smb2Header.Bytes..];
-        if (BinaryPrimitives.ReadUInt16LittleEndian(body) != BodyBytes)
-            return false;
+        if (!MessageBody.TryTake(message, BodyBytes, BodyBytes, out var body)) return false;
         var flags = BinaryPrimitives.ReadUInt16LittleEndian(body[2..]);
         request = new CloseRequest(FileId.Read(body[8..]), (flags & PostQueryAttributes) != 0);
         return true;
@@ -55,11 +51,7 @@ public readonly record struct CloseResponse
     public static bool TryParse(ReadOnlySpan<byte> message, out CloseResponse response)
     {
         response = default;
-        if (message.Length < Smb2Header.Bytes + BodyBytes)
-            return false;
-        var body = message[Smb2Header.Bytes..];
-        if (BinaryPrimitives.ReadUInt16LittleEndian(body) != BodyBytes)
-            return false;
+        if (!MessageBody.TryTake(message, BodyBytes, BodyBytes, out var body)) return false;
         var flags = BinaryPrimitives.ReadUInt16LittleEndian(body[2..]);
         if ((flags & CloseRequest.PostQueryAttributes) != 0)
             response = new CloseResponse { Attributes = OpenAttributes.Read(body[8..]) };

@@ -37,18 +37,3 @@ public readonly record struct FlushRequest(FileId FileId)
         FileId.Write(body[8..]);
     }
 }
-
-/// <summary>The empty responses of FLUSH (MS-SMB2 2.2.18) and LOCK (2.2.27): a StructureSize of 4 and nothing else.</summary>
-public static class EmptyResponse
-{
-    public const int BodyBytes = 4;
-
-    public static void Write(Span<byte> body)
-    {
-        body[..BodyBytes].Clear();
-        BinaryPrimitives.WriteUInt16LittleEndian(body, BodyBytes);
-    }
-
-    /// <summary>Whether the message, its header included, is one.</summary>
-    public static bool TryParse(ReadOnlySpan<byte> message) => MessageBody.TryTake(message, BodyBytes, BodyBytes, out _);
-}

@@ -14,6 +14,7 @@ namespace Gateway.Protocol.Smb2;
 public readonly record struct OpenAttributes
 {
     public const int Bytes = 52;
+    public const int NetworkOpenBytes = 56;
 
     public required long CreationTime { get; init; }
 
@@ -50,5 +51,12 @@ public readonly record struct OpenAttributes
         BinaryPrimitives.WriteInt64LittleEndian(destination[32..], AllocationSize);
         BinaryPrimitives.WriteInt64LittleEndian(destination[40..], EndOfFile);
         BinaryPrimitives.WriteUInt32LittleEndian(destination[48..], (uint)FileAttributes);
+    }
+
+    /// <summary>FileNetworkOpenInformation, MS-FSCC 2.4.29, has the same fields and four reserved bytes.</summary>
+    public void WriteNetworkOpen(Span<byte> destination)
+    {
+        Write(destination);
+        destination[Bytes..NetworkOpenBytes].Clear();
     }
 }

@@ -18,11 +18,7 @@ public readonly record struct OplockBreak(Smb2OplockLevel Level, FileId File)
     public static bool TryParse(ReadOnlySpan<byte> message, out OplockBreak oplock)
     {
         oplock = default;
-        if (message.Length < Smb2Header.Bytes + BodyBytes)
-            return false;
-        var body = message[Smb2Header.Bytes..];
-        if (BinaryPrimitives.ReadUInt16LittleEndian(body) != BodyBytes)
-            return false;
+        if (!MessageBody.TryTake(message, BodyBytes, BodyBytes, out var body)) return false;
         oplock = new OplockBreak((Smb2OplockLevel)body[2], FileId.Read(body[8..]));
         return true;
     }
@@ -53,11 +49,7 @@ public readonly record struct LeaseBreakNotification(
     public static bool TryParse(ReadOnlySpan<byte> message, out LeaseBreakNotification notification)
     {
         notification = default;
-        if (message.Length < Smb2Header.Bytes + BodyBytes)
-            return false;
-        var body = message[Smb2Header.Bytes..];
-        if (BinaryPrimitives.ReadUInt16LittleEndian(body) != BodyBytes)
-            return false;
+        if (!MessageBody.TryTake(message, BodyBytes, BodyBytes, out var body)) return false;
         notification = new LeaseBreakNotification(
             new Guid(body.Slice(8, 16)),
             (Smb2LeaseState)BinaryPrimitives.ReadUInt32LittleEndian(body[24..]),
@@ -93,11 +85,7 @@ public readonly record struct LeaseBreak(Guid Key, Smb2LeaseState State)
     public static bool TryParse(ReadOnlySpan<byte> message, out LeaseBreak lease)
     {
         lease = default;
-        if (message.Length < Smb2Header.Bytes + BodyBytes)
-            return false;
-        var body = message[Smb2Header.Bytes..];
-        if (BinaryPrimitives.ReadUInt16LittleEndian(body) != BodyBytes)
-            return false;
+        if (!MessageBody.TryTake(message, BodyBytes, BodyBytes, out var body)) return false;
         lease = new LeaseBreak(
             new Guid(body.Slice(8, 16)), (Smb2LeaseState)BinaryPrimitives.ReadUInt32LittleEndian(body[24..]));
         return true;

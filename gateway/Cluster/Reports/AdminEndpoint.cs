@@ -69,17 +69,7 @@ internal sealed class AdminEndpoint : IAsyncDisposable
             AnswerSealedAsync(answers.ChangeNodesAsync, request, aborted));
         application.MapPost("/api/volumes", (HttpRequest request, CancellationToken aborted) =>
             AnswerSealedAsync(answers.ChangeVolumesAsync, request, aborted));
-        try
-        {
-            await application.StartAsync();
-        }
-        catch (Exception error) when (error is IOException or System.Net.Sockets.SocketException)
-        {
-            await application.DisposeAsync();
-            throw PortUse.Administration.Refusal(new IPEndPoint(IPAddress.Loopback, port), error);
-        }
-
-        return new AdminEndpoint(application);
+        return new AdminEndpoint(await HttpEndpoint.StartAsync(application, new(IPAddress.Loopback, port), PortUse.Administration));
     }
 
     /// <summary>An HTTP server with the limits of the API, not yet started.</summary>

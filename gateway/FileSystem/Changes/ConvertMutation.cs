@@ -30,11 +30,7 @@ internal sealed class ConvertMutation(VolumeContext volume, Caller caller, Inode
             NotifyChange(context, id, inode, ChangedParts.Attributes | ChangedParts.Size);
         }
 
-        return new ChangeResult
-        {
-            Status = status,
-            Inode = new InodeChange(before, Volume.View.Describe(id.Number, inode)),
-        };
+        return ResultOf(status, id, before, inode);
     }
 
     private FileStatus Check(MutationContext context, in Inode inode)

@@ -26,11 +26,7 @@ internal sealed class RemoveStreamMutation(VolumeContext volume, Caller caller, 
         }
 
         if (status == FileStatus.Ok) Remove(context, stream, ref inode);
-        return new ChangeResult
-        {
-            Status = status,
-            Inode = new InodeChange(before, Volume.View.Describe(file.Number, inode)),
-        };
+        return ResultOf(status, file, before, inode);
     }
 
     private void Remove(MutationContext context, in StreamLink stream, ref Inode inode)

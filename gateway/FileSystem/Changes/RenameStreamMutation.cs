@@ -16,11 +16,7 @@ internal sealed class RenameStreamMutation(
         var before = inode.Before();
         var status = Check(context, inode, out var stream, out var target);
         if (status == FileStatus.Ok) Move(context, ref inode, stream, target);
-        return new ChangeResult
-        {
-            Status = status,
-            Inode = new InodeChange(before, Volume.View.Describe(file.Number, inode)),
-        };
+        return ResultOf(status, file, before, inode);
     }
 
     private FileStatus Check(MutationContext context, in Inode inode, out StreamLink stream, out StreamLink? target)

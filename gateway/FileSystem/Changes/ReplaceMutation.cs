@@ -32,11 +32,7 @@ internal sealed class ReplaceMutation(VolumeContext volume, Caller caller, Repla
                 context, Inode, inode, ChangedParts.Size | ChangedParts.LastWrite | ChangedParts.Attributes);
         }
 
-        return new ChangeResult
-        {
-            Status = status,
-            Inode = new InodeChange(before, Volume.View.Describe(Inode.Number, inode)),
-        };
+        return ResultOf(status, Inode, before, inode);
     }
 
     private FileStatus Check(MutationContext context, in Inode inode)

@@ -32,11 +32,7 @@ internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller,
             NotifyChange(context, id, inode, ChangedParts.Security);
         }
 
-        return new ChangeResult
-        {
-            Status = status,
-            Inode = new InodeChange(before, Volume.View.Describe(id.Number, inode)),
-        };
+        return ResultOf(status, id, before, inode);
     }
 
     /// <summary>

@@ -24,11 +24,7 @@ internal sealed class SetExtendedAttributesMutation(
             NotifyChange(context, id, inode, ChangedParts.ExtendedAttributes);
         }
 
-        return new ChangeResult
-        {
-            Status = status,
-            Inode = new InodeChange(before, Volume.View.Describe(id.Number, inode)),
-        };
+        return ResultOf(status, id, before, inode);
     }
 
     private FileStatus Check(MutationContext context, in Inode inode, List<ExtendedAttribute> merged)

@@ -25,11 +25,7 @@ internal sealed class SetPosixAclsMutation(
             NotifyChange(context, id, inode, ChangedParts.Attributes | ChangedParts.Security);
         }
 
-        return new ChangeResult
-        {
-            Status = status,
-            Inode = new InodeChange(before, Volume.View.Describe(id.Number, inode)),
-        };
+        return ResultOf(status, id, before, inode);
     }
 
     private FileStatus Check(MutationContext context, in Inode inode)

@@ -121,6 +121,9 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         Directory = inode.Type == 0 ? default : new InodeChange(inode.Before(), volume.View.Describe(directory.Number, inode)),
     };
 
+    protected ChangeResult ResultOf(FileStatus status, InodeId id, in AttributesBefore before, in Inode inode) =>
+        new() { Status = status, Inode = new InodeChange(before, volume.View.Describe(id.Number, inode)) };
+
     /// <summary>Updates the times of a directory whose entries have changed, and writes it.</summary>
     protected InodeChange PutChanged(MutationContext context, InodeId id, ref Inode directory, in AttributesBefore before)
     {

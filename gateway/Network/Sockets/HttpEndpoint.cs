@@ -33,6 +33,12 @@ internal static class HttpEndpoint
 
         var application = builder.Build();
         map(application);
+        return await StartAsync(application, listen, use);
+    }
+
+    /// <summary>Disposes the application if it cannot listen.</summary>
+    public static async Task<WebApplication> StartAsync(WebApplication application, IPEndPoint listen, PortUse use)
+    {
         try
         {
             await application.StartAsync();

@@ -42,8 +42,9 @@ internal sealed class Nlm4Program(
 
     private async ValueTask<RpcAcceptStatus> TestAsync(RpcContext call)
     {
-        if (!TryRead(call, out var wanted)) return RpcAcceptStatus.GarbageArguments;
+        if (!Nlm4TestArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
+        var wanted = LockCall.Of(call, args);
         var (status, conflict) = await procedures.TestAsync(call, wanted);
         var (svid, ownerHandle) = conflict is null ? (0, []) : LockOwners.Read(conflict.Owner);
 
@@ -73,109 +74,63 @@ internal sealed class Nlm4Program(
                 },
             }.Write(writer);
         }
-
-        static bool TryRead(RpcContext call, out LockCall wanted)
-        {
-            var parsed = Nlm4TestArgs.TryParse(call.Arguments.Span, out var args);
-            wanted = parsed ? LockCall.Of(call, args) : null!;
-            return parsed;
-        }
     }
 
     private async ValueTask<RpcAcceptStatus> LockAsync(RpcContext call, bool monitored)
     {
-        if (!TryRead(call, out var wanted)) return RpcAcceptStatus.GarbageArguments;
+        if (!Nlm4LockArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
+        var wanted = LockCall.Of(call, args);
         var byMessage = call.Procedure == (uint)Nlm4Procedure.LockMessage;
         var status = await answers.OnceAsync(call, () => procedures.LockAsync(call, wanted, monitored, byMessage));
         return Answer(call, wanted, status, byMessage ? Nlm4Procedure.LockResult : null);
-
-        static bool TryRead(RpcContext call, out LockCall wanted)
-        {
-            var parsed = Nlm4LockArgs.TryParse(call.Arguments.Span, out var args);
-            wanted = parsed ? LockCall.Of(call, args) : null!;
-            return parsed;
-        }
     }
 
     private async ValueTask<RpcAcceptStatus> CancelAsync(RpcContext call)
     {
-        if (!TryRead(call, out var wanted)) return RpcAcceptStatus.GarbageArguments;
+        if (!Nlm4CancelArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
+        var wanted = LockCall.Of(call, args);
         var byMessage = call.Procedure == (uint)Nlm4Procedure.CancelMessage;
         var status = await answers.OnceAsync(call, () => procedures.CancelAsync(call, wanted));
         return Answer(call, wanted, status, byMessage ? Nlm4Procedure.CancelResult : null);
-
-        static bool TryRead(RpcContext call, out LockCall wanted)
-        {
-            var parsed = Nlm4CancelArgs.TryParse(call.Arguments.Span, out var args);
-            wanted = parsed ? LockCall.Of(call, args) : null!;
-            return parsed;
-        }
     }
 
     private async ValueTask<RpcAcceptStatus> UnlockAsync(RpcContext call)
     {
-        if (!TryRead(call, out var wanted)) return RpcAcceptStatus.GarbageArguments;
+        if (!Nlm4UnlockArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
+        var wanted = LockCall.Of(call, args);
         var byMessage = call.Procedure == (uint)Nlm4Procedure.UnlockMessage;
         var status = await answers.OnceAsync(call, () => procedures.UnlockAsync(call, wanted));
         return Answer(call, wanted, status, byMessage ? Nlm4Procedure.UnlockResult : null);
-
-        static bool TryRead(RpcContext call, out LockCall wanted)
-        {
-            var parsed = Nlm4UnlockArgs.TryParse(call.Arguments.Span, out var args);
-            wanted = parsed ? LockCall.Of(call, args) : null!;
-            return parsed;
-        }
     }
 
     private async ValueTask<RpcAcceptStatus> GrantedResultAsync(RpcContext call)
     {
-        if (!TryRead(call, out var cookie, out var status)) return RpcAcceptStatus.GarbageArguments;
+        if (!Nlm4Result.TryParse(call.Arguments.Span, out var result)) return RpcAcceptStatus.GarbageArguments;
 
-        await callbacks.AnsweredAsync(cookie, status, call.PeerAddress);
+        await callbacks.AnsweredAsync(result.Cookie.ToArray(), result.Status, call.PeerAddress);
         return RpcAcceptStatus.Success;
-
-        static bool TryRead(RpcContext call, out byte[] cookie, out Nlm4Status status)
-        {
-            var parsed = Nlm4Result.TryParse(call.Arguments.Span, out var result);
-            cookie = result.Cookie.ToArray();
-            status = result.Status;
-            return parsed;
-        }
     }
 
     private async ValueTask<RpcAcceptStatus> ShareAsync(RpcContext call, bool ends)
     {
-        if (!TryRead(call, out var wanted)) return RpcAcceptStatus.GarbageArguments;
+        if (!Nlm4ShareArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
+        var wanted = new ShareCall(call, args);
         var status = await answers.OnceAsync(call, () => procedures.ShareAsync(call, wanted, ends));
         new Nlm4ShareResult { Cookie = wanted.Cookie, Status = status }.Write(call.Output);
         return RpcAcceptStatus.Success;
-
-        static bool TryRead(RpcContext call, out ShareCall wanted)
-        {
-            var parsed = Nlm4ShareArgs.TryParse(call.Arguments.Span, out var args);
-            wanted = parsed ? new ShareCall(call, args) : null!;
-            return parsed;
-        }
     }
 
     private async ValueTask<RpcAcceptStatus> FreeAllAsync(RpcContext call)
     {
-        if (!TryRead(call, out var client)) return RpcAcceptStatus.GarbageArguments;
+        if (!Nlm4FreeAllArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
         // The procedure has no status for "try later". Without a reply, the client retries.
-        if (await volumes.ReleaseAsync(client, call.Peer) != FileStatus.Ok) call.Drop();
+        if (await volumes.ReleaseAsync(LockClient.Of(call.Peer, args.Name), call.Peer) != FileStatus.Ok) call.Drop();
         return RpcAcceptStatus.Success;
-
-        static bool TryRead(RpcContext call, out LockClient client)
-        {
-            var parsed = Nlm4FreeAllArgs.TryParse(call.Arguments.Span, out var args);
-            client = parsed ? LockClient.Of(call.Peer, args.Name) : null!;
-            return parsed;
-        }
     }
 
     private RpcAcceptStatus Answer(RpcContext call, LockCall wanted, Nlm4Status status, Nlm4Procedure? message)

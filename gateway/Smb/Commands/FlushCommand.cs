@@ -32,7 +32,7 @@ internal static class FlushCommand
 
     private static NtStatus Answer(SmbRequest request)
     {
-        EmptyResponse.Write(request.Response.Reserve(EmptyResponse.BodyBytes));
+        EmptyMessage.Write(request.Response.Reserve(EmptyMessage.BodyBytes));
         return NtStatus.Success;
     }
 }

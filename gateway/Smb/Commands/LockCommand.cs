@@ -102,7 +102,7 @@ internal static class LockCommand
     private static NtStatus Answer(SmbRequest request, in LockSequence sequence)
     {
         sequence.Complete();
-        EmptyResponse.Write(request.Response.Reserve(EmptyResponse.BodyBytes));
+        EmptyMessage.Write(request.Response.Reserve(EmptyMessage.BodyBytes));
         return NtStatus.Success;
     }
 }

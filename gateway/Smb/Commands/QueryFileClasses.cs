@@ -41,7 +41,7 @@ internal static class QueryFileClasses
         FileInformationClass.Name or FileInformationClass.AlternateName or FileInformationClass.NormalizedName => NameLeastBytes,
         FileInformationClass.Stream => StreamLeastBytes,
         FileInformationClass.Compression => FileCompressionInformation.Bytes,
-        FileInformationClass.NetworkOpen => FileNetworkOpenInformation.Bytes,
+        FileInformationClass.NetworkOpen => OpenAttributes.NetworkOpenBytes,
         FileInformationClass.AttributeTag => FileAttributeTagInformation.Bytes,
         FileInformationClass.StandardLink => FileStandardLinkInformation.Bytes,
         FileInformationClass.Id => FileIdInformation.Bytes,

@@ -70,7 +70,7 @@ internal static class QueryFileInformation
                 new FileCompressionInformation(attributes.EndOfFile()).Write(target);
                 break;
             case FileInformationClass.NetworkOpen:
-                NetworkOpen(attributes).Write(target);
+                CreateAnswer.Show(attributes).WriteNetworkOpen(target);
                 break;
             case FileInformationClass.AttributeTag:
                 new FileAttributeTagInformation(attributes.ToSmb(), attributes.ReparseTag()).Write(target);
@@ -141,16 +141,5 @@ internal static class QueryFileInformation
         AccessFlags = (uint)open.File!.Access,
         CurrentByteOffset = open.Queries.Position,
         Mode = open.Queries.Mode,
-    };
-
-    private static FileNetworkOpenInformation NetworkOpen(in InodeAttributes attributes) => new()
-    {
-        CreationTime = attributes.BirthTime.ToFileTime(),
-        LastAccessTime = attributes.AccessTime.ToFileTime(),
-        LastWriteTime = attributes.ShownModifyTime().ToFileTime(),
-        ChangeTime = attributes.ShownChangeTime().ToFileTime(),
-        AllocationSize = attributes.AllocationSize(),
-        EndOfFile = attributes.EndOfFile(),
-        FileAttributes = attributes.ToSmb(),
     };
 }

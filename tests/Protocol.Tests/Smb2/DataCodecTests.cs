@@ -108,9 +108,9 @@ internal sealed class DataCodecTests
     [Test]
     public void EmptyResponseIsKnown()
     {
-        var body = new byte[EmptyResponse.BodyBytes];
-        EmptyResponse.Write(body);
-        Smb2Message.AssertTruncations(Smb2Message.Of(body), EmptyResponse.TryParse, Smb2Header.Bytes + 4);
+        var body = new byte[EmptyMessage.BodyBytes];
+        EmptyMessage.Write(body);
+        Smb2Message.AssertTruncations(Smb2Message.Of(body), EmptyMessage.TryParse, Smb2Header.Bytes + 4);
     }
 
     [TestCase(1)]

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Gateway.Cluster.Reports;
+using Gateway.Network.Sockets;
 using Gateway.Telemetry.Audit;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -33,16 +33,7 @@ internal static class JoinEndpoint
         var replies = new JoinReplies(admission, audit, loggers.CreateLogger<Admission>());
         var application = AdminEndpoint.Build(endPoint, listen => UseTls(listen, directory), loggers);
         application.Run(replies.ReplyAsync);
-        try
-        {
-            await application.StartAsync();
-            return application;
-        }
-        catch (Exception error) when (error is IOException or SocketException)
-        {
-            await application.DisposeAsync();
-            throw MachinePlace.Use.Refusal(endPoint, error);
-        }
+        return await HttpEndpoint.StartAsync(application, endPoint, MachinePlace.Use);
     }
 
     // Connections are rare, so each reads the files, and a renewed certificate needs no notification.

@@ -91,11 +91,10 @@ internal sealed class InformationTests
     [Test]
     public void NetworkOpenInformation()
     {
-        Assert.That(FileNetworkOpenInformation.TryParse(Convert.FromHexString(NetworkOpenHex), out var parsed), Is.True);
+        var parsed = OpenAttributes.Read(Convert.FromHexString(NetworkOpenHex));
         Assert.That(parsed.AllocationSize, Is.EqualTo(4096));
         Assert.That(parsed.FileAttributes, Is.EqualTo(Smb2FileAttributes.Archive));
-        Assert.That(Hex(FileNetworkOpenInformation.Bytes, parsed.Write), Is.EqualTo(NetworkOpenHex));
-        Cut(NetworkOpenHex, bytes => FileNetworkOpenInformation.TryParse(bytes, out _));
+        Assert.That(Hex(OpenAttributes.NetworkOpenBytes, parsed.WriteNetworkOpen), Is.EqualTo(NetworkOpenHex));
     }
 
     [Test]
