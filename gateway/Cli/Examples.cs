@@ -33,6 +33,8 @@ internal static class Examples
         ("history exclude /Cameras", "Keep no history of a folder's new files"),
         ("quota set directory /Sales --hard 50G", "Limit a folder"),
         ("quota set user ann --hard 10G", "Limit a user"),
+        ("quota show user ann", "Show a quota and its usage"),
+        ("quota remove directory /Sales", "Lift a limit"),
         ("homes on --quota 20G", "Give each user a private folder"),
         ("export add /sales --directory Sales --client 10.0.0.9,root_squash", "Let one computer mount a folder over NFS"),
         ("import --smb-conf smb.conf --dry-run", "Show what the shares of a Samba server would become"),

@@ -9,6 +9,9 @@ internal static class UsageMistake
 {
     private const int SuggestionsMax = 3;
 
+    private const string EarlierVersions = "to read an earlier version, use 'file get PATH --at TIME', or the directory .snapshots on a "
+        + "client; 'restore PATH --at TIME' brings it back, and 'snapshot list' and 'deleted' show times";
+
     /// <summary>Commands that users expect from other programs, and their equivalents.</summary>
     private static readonly Dictionary<string, string> Elsewhere = new()
     {
@@ -17,6 +20,15 @@ internal static class UsageMistake
         ["mount"] = "volume mounts",
         ["log"] = "event list",
         ["logs"] = "event list",
+    };
+
+    /// <summary>For the nouns that have no <c>set</c>.</summary>
+    private static readonly Dictionary<string, string> Changing = new()
+    {
+        ["group"] = "to change its members, use 'group add-member' or 'group remove-member'",
+        ["token"] = "a token cannot be changed: remove it and add another",
+        ["snapshot"] = "a snapshot cannot be changed: remove it and add another",
+        ["node"] = "a node's settings are the options that it is started with",
     };
 
     /// <summary>Null if the command line can be run.</summary>
@@ -40,7 +52,7 @@ internal static class UsageMistake
     private static string Advise(Command root, Command command, string prefix, string word)
     {
         var verbs = $"'{command.Name}' has {CommandsOf(command)}";
-        if (UsageAdvice.For(prefix.TrimEnd(), word) is { } advice) return Synonyms.MeansSet(word) ? $"{verbs}; {advice}" : advice;
+        if (FindAdvice(prefix.TrimEnd(), word) is { } advice) return Synonyms.MeansSet(word) ? $"{verbs}; {advice}" : advice;
 
         // After a correct noun, the same verb of other nouns is no help.
         var meant = (Elsewhere.GetValueOrDefault(prefix + word)
@@ -74,7 +86,7 @@ internal static class UsageMistake
             return command is RootCommand ? "specify a command; see --help" : $"'{command.Name}' needs a command: {CommandsOf(command)}";
 
         var path = string.Join(' ', parse.Tokens.Where(token => token.Type == TokenType.Command));
-        if (path == "history show" && parse.UnmatchedTokens.Count > 0) return $"'{path}' takes no path; {UsageAdvice.EarlierVersions}";
+        if (path == "history show" && parse.UnmatchedTokens.Count > 0) return $"'{path}' takes no path; {EarlierVersions}";
 
         var missing = command.Arguments.FirstOrDefault(
             argument => argument.Arity.MinimumNumberOfValues > 0 && parse.GetResult(argument) is null or { Tokens.Count: 0 });
@@ -83,7 +95,7 @@ internal static class UsageMistake
         // With several arguments, the parser cannot know which one was left out.
         var needed = command.Arguments.Where(argument => argument.Arity.MinimumNumberOfValues > 0);
         return $"'{command.Name}' needs {string.Join("; and ", needed.Select(argument => $"{argument.Name}: {argument.Description}"))}"
-            + UsageAdvice.ExampleOf(path);
+            + (Examples.Of(path) is [var example, ..] ? $". Example: nasgate {example.Arguments}" : "");
     }
 
     /// <summary>The parser takes the next option as the value, and then complains about the value of that one.</summary>
@@ -121,4 +133,14 @@ internal static class UsageMistake
 
     private static IEnumerable<string> PathsBelow(Command command) =>
         command.Subcommands.SelectMany(below => PathsBelow(below).Select(path => $"{below.Name} {path}").Prepend(below.Name));
+
+    /// <param name="noun">Empty at the top level.</param>
+    /// <param name="word">The unknown word that follows it.</param>
+    /// <returns>Null if there is no advice.</returns>
+    private static string? FindAdvice(string noun, string word) => (noun, word) switch
+    {
+        ("" or "file" or "history" or "snapshot", "versions") or ("file", "version" or "history" or "log") => EarlierVersions,
+        ("history", _) when word.AsSpan().ContainsAny('/', '.') => EarlierVersions,
+        _ => Synonyms.MeansSet(word) ? Changing.GetValueOrDefault(noun) : null,
+    };
 }

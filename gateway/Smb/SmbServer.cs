@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
@@ -5,6 +6,7 @@ using Gateway.Identity.Users;
 using Gateway.Network.Sockets;
 using Gateway.Smb.Authentication;
 using Gateway.Smb.Opens;
+using Gateway.Smb.Pipes;
 using Gateway.Smb.Sessions;
 using Gateway.Smb.Trees;
 using Gateway.Telemetry.Metrics;
@@ -23,6 +25,8 @@ internal sealed partial class SmbServer(
     TimeProvider time,
     ILogger logger)
 {
+    private PipeServer? _pipes;
+
     public SmbServerOptions Options { get; } = options;
 
     public SmbLimits Limits => Options.Limits;
@@ -73,6 +77,12 @@ internal sealed partial class SmbServer(
 
     /// <summary>How long a connection may hold memory without progress. Shorter while others wait for memory.</summary>
     public TimeSpan StallMax => Memory.IsWanted ? Limits.StallWantedMax : Limits.StallMax;
+
+    /// <summary>Returns the gids of the groups that have a name; the same object while they do not change.</summary>
+    public Func<IReadOnlyDictionary<string, uint>> GroupNames { get; set; } = () => ImmutableDictionary<string, uint>.Empty;
+
+    /// <summary>The named pipes of IPC$.</summary>
+    public PipeServer Pipes => LazyInitializer.EnsureInitialized(ref _pipes, () => new PipeServer(new SmbServerDirectory(this)));
 
     /// <summary>
     /// Moves the reservation of a request that will wait indefinitely from the transfer budget to the pending budget. False if that is

@@ -15,6 +15,9 @@ public sealed class NodeConnectionHandler(INodeVolumes node, LinkTrust trust, Ti
     /// <summary>Peers remembered as already logged.</summary>
     private const int RefusedPeersMax = 1024;
 
+    /// <summary>Content type of a record with a handshake message, the first of every TLS connection (RFC 8446 §5.1).</summary>
+    private const byte TlsHandshakeRecord = 22;
+
     private readonly ConcurrentDictionary<(IPAddress?, LinkRefusal), bool> _refused = new();
 
     /// <summary>Serves an accepted connection to its end, and closes it. Does not throw.</summary>
@@ -24,7 +27,7 @@ public sealed class NodeConnectionHandler(INodeVolumes node, LinkTrust trust, Ti
         await GuardAsync(socket.RemoteEndPoint, async handshake =>
         {
             await using var connection = new LinkStream(new LinkSocket(socket));
-            await using var link = await LinkEntrance.OpenAsync(connection, trust, handshake);
+            await using var link = await OpenAsync(connection, trust, handshake);
             await RunAsync(link, handshake, closed);
         }, closed);
     }
@@ -35,6 +38,21 @@ public sealed class NodeConnectionHandler(INodeVolumes node, LinkTrust trust, Ti
     /// <param name="closed">Ends it.</param>
     public Task ServeAsync(IFrameTransport link, EndPoint? peer, CancellationToken closed) =>
         GuardAsync(peer, handshake => RunAsync(link, handshake, closed), closed);
+
+    /// <summary>Accepts only the transport that the node is configured for: encrypted or in clear.</summary>
+    /// <exception cref="LinkRefusedException">The peer uses the other transport, or its certificate is not trusted.</exception>
+    /// <exception cref="IOException">The peer sends nothing, or the TLS handshake fails.</exception>
+    private static async Task<IFrameTransport> OpenAsync(LinkStream connection, LinkTrust trust, CancellationToken cancellation)
+    {
+        var isTls = await connection.PeekAsync(cancellation) == TlsHandshakeRecord;
+        if (isTls && trust.Tls is { } tls) return await tls.AcceptAsync(connection, NodeConnection.ReplyBytesMax, cancellation);
+
+        if (isTls) throw new LinkRefusedException(LinkRefusal.Encrypted);
+
+        var plain = new StreamTransport(connection, connection, NodeConnection.ReplyBytesMax) { Established = connection.Trust };
+        if (trust.Tls is not null) await LinkHandshake.RefusePlainAsync(plain.Output, cancellation);
+        return plain;
+    }
 
     private async Task RunAsync(IFrameTransport link, CancellationToken handshake, CancellationToken closed)
     {

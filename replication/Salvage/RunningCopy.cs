@@ -62,12 +62,28 @@ internal sealed class RunningCopy(SurveyLink link, RequestHeader header, CopyHea
         return answer.Reply.Outcome == NodeOutcome.Ok && Crc32C.Compute(bytes) == slice.Crc32C ? bytes : null;
     }
 
-    public Task<Predicate<SliceId>?> ListSlicesAsync(CancellationToken cancellation) => SliceRuns.ReadAsync(link, head, cancellation);
-
     public Task FenceAsync(VolumeRecord record, CancellationToken cancellation) => link.AskJournalAsync<NewEpochReply>(
         new NewEpochRequest { Header = header with { Epoch = record.Epoch, ConfigGeneration = record.ConfigGeneration } }, cancellation);
 
     public ValueTask DisposeAsync() => link.DisposeAsync();
+
+    public async Task<Predicate<SliceId>?> ListSlicesAsync(CancellationToken cancellation)
+    {
+        var runs = new List<SliceRun>();
+        while (true)
+        {
+            var from = runs is [.., { Last: var last }] ? new SliceId(last.Epoch, last.Sequence + 1) : default;
+            var request = new InventoryRequest(head.Volume, from, FrameLimits.InventoryRunsMax);
+            var reply = (await link.AskAsync<InventoryRequest, InventoryReply>(FrameKind.Inventory, request, cancellation)).Reply;
+            if (reply.Outcome != NodeOutcome.Ok) throw new IOException($"node {head.Node} cannot list its slices: {reply.Outcome}");
+
+            runs.AddRange(reply.Runs.Span);
+            if (reply.Complete || reply.Runs.IsEmpty) break;
+        }
+
+        var firsts = runs.ConvertAll(run => run.First);
+        return runs.Count == 0 ? null : id => firsts.BinarySearch(id) is var at && (at >= 0 || ~at > 0 && runs[~at - 1].Last >= id);
+    }
 
     private static bool MayHaveOwner(TailReply reply) =>
         reply.ReleasedEpoch < reply.HeartbeatEpoch && reply.SinceHeartbeatNanoseconds < Silence.TotalNanoseconds;

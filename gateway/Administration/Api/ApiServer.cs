@@ -3,12 +3,15 @@ using Gateway.Identity.Users;
 using Gateway.Network.Sockets;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Microsoft.Net.Http.Headers;
 
 namespace Gateway.Administration.Api;
 
 /// <summary>Takes a request through its steps: routing, authentication, limits, role, forwarding, audit.</summary>
 internal sealed class ApiServer(ApiParts api, ILogger logger)
 {
+    private static readonly EntityTagHeaderValue ConsoleVersion = new($"\"{typeof(ApiServer).Module.ModuleVersionId}\"");
+
     public async Task HandleAsync(HttpContext http)
     {
         var headers = http.Response.Headers;
@@ -17,7 +20,7 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
         try
         {
             if (http.Request.Path.StartsWithSegments("/api")) await AnswerAsync(http);
-            else await ConsoleFiles.SendAsync(http, api.Gateway.Gateways.Others.Select(other => other.Record.Console));
+            else await SendConsoleAsync(http, api.Gateway.Gateways.Others.Select(other => other.Record.Console));
         }
         catch (Exception error)
         {
@@ -34,10 +37,32 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
         (headers.AccessControlAllowHeaders, headers.AccessControlMaxAge) = ("authorization, content-type, range, if-range", "600");
     }
 
+    /// <summary>Serves the console from the resources of the program.</summary>
+    /// <param name="others">The consoles of the other gateways. A page may connect to them, and to nothing else.</param>
+    private static Task SendConsoleAsync(HttpContext http, IEnumerable<string?> others)
+    {
+        var name = http.Request.Path == "/" ? "/index.html" : http.Request.Path.Value ?? "";
+        var content = typeof(ApiServer).Assembly.GetManifestResourceStream("console" + name) ?? throw ApiException.Missing("page", name);
+        http.Response.Headers.CacheControl = "no-cache";
+        http.Response.Headers.ContentSecurityPolicy =
+            $"default-src 'self'; connect-src 'self' {string.Join(' ', others)}; "
+            + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+        var type = Path.GetExtension(name) switch
+        {
+            ".html" => "text/html; charset=utf-8",
+            ".js" => "text/javascript; charset=utf-8",
+            ".css" => "text/css; charset=utf-8",
+            ".svg" => "image/svg+xml",
+            ".woff2" => "font/woff2",
+            _ => "text/plain; charset=utf-8",
+        };
+        return Results.Stream(content, type, entityTag: ConsoleVersion).ExecuteAsync(http);
+    }
+
     private async Task AnswerAsync(HttpContext http)
     {
         var isPreflight = HttpMethods.IsOptions(http.Request.Method);
-        var route = Router.Find(http.Request, isPreflight ? $"{http.Request.Headers.AccessControlRequestMethod}" : http.Request.Method);
+        var route = Routes.Find(http.Request, isPreflight ? $"{http.Request.Headers.AccessControlRequestMethod}" : http.Request.Method);
         if (route.Role > Role.None) AllowOtherOrigins(http.Response.Headers, route);
         if (isPreflight) return;
 

@@ -41,8 +41,6 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public AddressOperations Addresses { get; } = new(gateway);
 
-    public BalanceOperations Balance { get; } = new(gateway);
-
     public MachineOperations Machines { get; } = new(gateway.Control, gateway.Machines, gateway.Options, gateway.Time);
 
     public HistoryOperations History { get; } = new(gateway);
@@ -54,8 +52,6 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
     public QuotaOperations Quotas { get; } = new(gateway);
 
     public ClaimOperations Claims { get; } = new(gateway);
-
-    public ClaimSnapshotOperations ClaimSnapshots { get; } = new(gateway);
 
     public ClaimAccessOperations ClaimAccess { get; } = new(gateway);
 

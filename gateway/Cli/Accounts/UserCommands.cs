@@ -1,5 +1,7 @@
 using System.CommandLine;
+using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Calls;
+using Gateway.Cluster.Records;
 using Gateway.Identity.Users;
 using Gateway.Settings;
 
@@ -34,6 +36,33 @@ internal sealed class UserCommands(Verbs verbs)
         Change("enable", "Enable a disabled user", [], "enabled user", _ => new(Disabled: false)),
     };
 
+    private static Task<List<Session>> ListTokensAsync(Invocation run) => new UserCalls(run).AskAsync(
+        () => run.AskAsync<List<Session>>($"GET tokens"),
+        async (_, control) => AdministrationStore.Read(await control.ReadAsync(AdministrationRecord.Key, run.Stop)).Tokens
+            .OrderBy(token => token.Key, StringComparer.Ordinal).Select(token => Session.Of(token.Key, token.Value)).ToList());
+
+    /// <summary>Names the tokens that have ended with a user, and those that end with nobody.</summary>
+    /// <param name="tokens">Those before the change.</param>
+    private static void WriteTokens(Invocation run, string done, string user, List<Session> tokens)
+    {
+        var ended = tokens.Where(token => UserName.Comparer.Equals(token.MadeBy, user)).Select(token => token.Name).ToList();
+
+        // No user has a colon in the name.
+        var staying = tokens.Where(token => token.MadeBy?.Contains(':', StringComparison.Ordinal) != false)
+            .Select(token => token.Name).ToList();
+        List<string> lines = [done];
+        if (ended.Count > 0) lines.Add($"tokens that have ended: {string.Join(", ", ended)}");
+        if (staying.Count > 0)
+        {
+            lines.Add($"tokens that stay valid, because they belong to no user: {string.Join(", ", staying)}");
+            lines.Add($"Revoke those that {user} knows: {run.FormatCommand("token remove NAME")}");
+        }
+
+        // Scripts may compare the whole output of a cluster without tokens.
+        if (lines.Count == 1) run.Report(new { Done = true }, lines);
+        else run.Report(new { Done = true, EndedTokens = ended, StayingTokens = staying }, lines);
+    }
+
     private Command Change(string verb, string description, Symbol[] options, string done, Func<Invocation, UserChange> change) =>
         verbs.Change(
             verb, description, [_name, .. options], run => new UserCalls(run).ChangeAsync(run.Get(_name), change(run)),
@@ -44,9 +73,9 @@ internal sealed class UserCommands(Verbs verbs)
         verbs.Make(verb, description, [_name, verbs.Json], async run =>
         {
             var (calls, name) = (new UserCalls(run), run.Get(_name));
-            var tokens = await UserTokens.ListAsync(run);
+            var tokens = await ListTokensAsync(run);
             await dismiss(calls, name);
-            UserTokens.Write(run, $"{done} {name}", name, tokens);
+            WriteTokens(run, $"{done} {name}", name, tokens);
         });
 
     private async Task AddAsync(Invocation run)

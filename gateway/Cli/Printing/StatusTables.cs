@@ -22,7 +22,7 @@ internal static class StatusTables
         console.Print($"clients: {cluster.Clients.Connections} connections, {cluster.Clients.Mounts.Count} mounts");
         console.Print($"rates:   {cluster.Rates.Requests:N0} requests/s");
         console.Print($"         read {Size(cluster.Rates.ReadBytes)}/s, written {Size(cluster.Rates.WrittenBytes)}/s");
-        if (all[0].EncryptionAtRest is { } disks) console.WriteLine(PlainText.Of(EncryptionText.Line(disks)));
+        if (all[0].EncryptionAtRest is { } disks) console.WriteLine(PlainText.Of(DescribeEncryption(disks)));
         foreach (var gateway in cluster.Gateways) WriteLoops(console, gateway.Status, all.Count > 1 ? $"gateway {gateway.Name} " : "");
     }
 
@@ -169,5 +169,14 @@ internal static class StatusTables
         var unit = 0;
         for (; bytes >= 1024 && unit < units.Length - 1; unit++) bytes /= 1024;
         return bytes.ToString(unit == 0 ? "0" : "0.0", CultureInfo.InvariantCulture) + " " + units[unit];
+    }
+
+    /// <summary>Names the gateways and nodes if they differ.</summary>
+    private static string DescribeEncryption(IReadOnlyList<EncryptionReport> reports)
+    {
+        var groups = reports.ToLookup(
+            one => one.Encrypted switch { true => "LUKS", false => "none", null => "unknown" }, one => $"{one.Role} {one.Name}");
+        var parts = groups.Select(group => groups.Count == 1 ? group.Key : $"{group.Key} on {string.Join(", ", group)}");
+        return $"encryption at rest: {string.Join("; ", parts)}";
     }
 }

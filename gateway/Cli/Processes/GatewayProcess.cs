@@ -206,7 +206,7 @@ internal sealed class GatewayProcess
             Invitations = new InvitationOperations(gateway.Value, _setup.Inviter),
         });
         var presence = _host.Add("discovery", () => new NetworkPresence(gateway.Value, _loggers));
-        _host.AddStep("announced name", () => { operations.Value.Domain.Network.Presence = presence.Value; });
+        _host.AddStep("announced name", () => { operations.Value.Domain.Presence = presence.Value; });
         var api = _host.Add("API", () => new ApiParts(operations.Value, early.Certificates.Value, presence.Value, _loggers));
 
         // The port was opened early, but must close before the parts that answer its requests.

@@ -1,4 +1,5 @@
 using Gateway.Replication.Control;
+using Gateway.Replication.Salvage;
 
 namespace Gateway.Cluster.Recovery;
 
@@ -55,7 +56,7 @@ internal sealed record RecoveryPlan(
             var known = present.RecordOf(volume.Id);
             if (known?.Epoch > newest?.Epoch) newest = newest! with { Epoch = known!.Epoch };
             var decision = new VolumeDecision(names[volume.Id], volume, known, newest);
-            volumes.Add(await HashAcceptance.AddAsync(await decision.RunAsync(request, cancellation), cancellation));
+            volumes.Add(await AcceptWrongHashesAsync(await decision.RunAsync(request, cancellation), cancellation));
         }
 
         return new RecoveryPlan(request, present, placeholders, volumes, ChooseRestored(present, volumes));
@@ -73,5 +74,28 @@ internal sealed record RecoveryPlan(
         var hasMissed = usable.Exists(volume =>
             present.RecordOf(volume.Id) is not { } known || known.Epoch < volume.Epoch || known.ConfigGeneration < volume.Generation);
         return newest is not null && (hasMissed || newest.Values.IsAheadOf(present)) ? newest : null;
+    }
+
+    /// <summary>Lets a volume continue whose rows cannot be rebuilt only because of a wrong hash (quorum-protocol.md §10.3).</summary>
+    /// <returns>The plan with a record that accepts the hashes so far, and with a warning; or unchanged if none is wrong.</returns>
+    private static async Task<PlannedVolume> AcceptWrongHashesAsync(PlannedVolume volume, CancellationToken cancellation)
+    {
+        if (volume.Record is not { } record) return volume;
+
+        var copies = volume.Survivors.Count > 0 ? volume.Survivors : volume.Found.Copies;
+        var scan = volume.Found.Scan;
+        if (!copies.Contains(scan.Copy)) scan = await JournalScan.RunAsync(copies[0], copies, cancellation);
+        var wrongAt = await WrongHashes.FindAsync(scan, copies, cancellation);
+        if (wrongAt <= record.HashesAcceptedThrough) return volume;
+
+        var warning = $"Its rows at entry {wrongAt} do not match their hash, because a gateway had damaged rows. They are accepted as they "
+            + "are, so a name, an attribute or a small file may differ from what was written. The next owner writes new checkpoints.";
+        return volume with
+        {
+            Action = volume.Action == RecoveryAction.Keep ? RecoveryAction.Rebuild : volume.Action,
+            Record = record with { HashesAcceptedThrough = copies.Max(copy => copy.Head.Last.Index) },
+            LastChange = volume.LastChange ?? scan.LastChange,
+            Warnings = [.. volume.Warnings, warning],
+        };
     }
 }

@@ -26,6 +26,41 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         }
     }
 
+    /// <summary>Under the lock of the file.</summary>
+    private static void GiveCaching(Open open, OpenRequest request, in Others others)
+    {
+        var asked = request.Caching;
+        var content = open.Content;
+        if (asked.Level == OplockLevel.None) return;
+
+        // Directories get only leases of version 2 (MS-SMB2 3.3.5.9.11); an oplock on one makes Windows hang.
+        if (open.IsDirectory && asked.Version < 2) return;
+
+        var granted = open.Tree.Locks.Inodes.ForbidsCaching(content.Inode)
+            ? LeaseState.None
+            : CachingRules.Granted(content, asked, others, open.IsDirectory);
+        if (asked.Level != OplockLevel.Lease)
+        {
+            open.Caching.Grant(CachingRules.LevelOf(granted));
+            return;
+        }
+
+        var lease = content.Leases.Find(known => known.Key == asked.Key && known.Client == request.Client);
+        if (lease is not null)
+        {
+            // Directories have no write caching, whatever is requested.
+            lease.Upgrade(open.IsDirectory ? asked.State & ~LeaseState.Write : asked.State, granted);
+        }
+        else
+        {
+            lease = new Lease(content, request.Client, asked, granted);
+            if (!open.Table.TryRemember(lease)) return;
+            content.Leases.Add(lease);
+        }
+
+        open.Caching.Grant(lease);
+    }
+
     /// <summary>Returns the default when the table's entry has just been retired: the caller retries with a new one.</summary>
     private Admission Enter(
         InodeId file, InodeType type, InodeId content, Place place, AccessMask granted, BreakList breaks)
@@ -81,7 +116,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         content.Opens.Add(open);
         open.OpenedName.Opens++;
         OpenPersistence.Begin(open, request.Persistent);
-        CachingGrant.Give(open, request, others);
+        GiveCaching(open, request, others);
         content.Recount();
         return new Admission(open, null, null);
     }

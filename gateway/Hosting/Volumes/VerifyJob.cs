@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Gateway.Cluster.Reports;
 using Gateway.FileSystem;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Trees;
 using Gateway.Replication.Owner;
@@ -53,6 +54,24 @@ internal sealed class VerifyJob(string volume, OwnedVolume owned, FileTree tree,
         return report with { File = null, Differences = kept };
     }
 
+    /// <summary>Begins with a difference that names all affected snapshots, because few differences are printed.</summary>
+    private static IEnumerable<DifferenceReport> ListUnreadable(string volume, IReadOnlyList<UnreadableFile> files)
+    {
+        if (files.Count == 0) yield break;
+
+        var places = files.GroupBy(file => file.Place).ToList();
+        var more = files.Count < UnreadableSearch.FilesMax ? "" : $"; only about {UnreadableSearch.FilesMax} of the files are listed";
+        yield return new DifferenceReport(
+            "", $"volume {volume}", $"has content that cannot be read: {string.Join(", ", places.Select(place => place.Key))}{more}");
+        foreach (var file in places.SelectMany(place => place))
+            yield return new DifferenceReport("", file.Place, Describe(volume, file));
+    }
+
+    private static string Describe(string volume, UnreadableFile file) =>
+        file.Path.Length == 0 ? $"the old values of {volume} are still being loaded, or cannot be read from the nodes"
+        : file.IsFreed ? $"/{volume}{file.Path} has lost content: slice {file.Slice} was deleted"
+        : $"/{volume}{file.Path} cannot be read: too few intact copies of slice {file.Slice} were found";
+
     private async Task<VerifyReport> RunForVolumeAsync(CancellationToken cancellation)
     {
         var result = await owned.VerifyAsync(null, null, _progress, cancellation);
@@ -98,7 +117,7 @@ internal sealed class VerifyJob(string volume, OwnedVolume owned, FileTree tree,
             BytesRead = result.BytesRead,
             Differences =
             [
-                .. UnreadableReport.Of(volume, unreadable),
+                .. ListUnreadable(volume, unreadable),
                 .. result.Differences.Select(found => new DifferenceReport(found.Node, found.What, found.Problem)),
             ],
         };

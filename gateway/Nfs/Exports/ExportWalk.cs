@@ -2,7 +2,9 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Claims;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
+using Gateway.Replication.Store;
 
 namespace Gateway.Nfs.Exports;
 
@@ -56,10 +58,19 @@ internal static class ExportWalk
             if (walk.Status != FileStatus.Ok) return (walk.Status, default);
 
             // The search would take the client past the permissions of /claims.
-            if (!RootWalk.IsVirtual(tree) && ClaimGuard.Enters(tree.Store, export.Tree.Claims.Table.Top, start, walk.Attributes.Inode))
+            if (!RootWalk.IsVirtual(tree) && EntersClaims(tree.Store, export.Tree.Claims.Table.Top, start, walk.Attributes.Inode))
                 return (FileStatus.AccessDenied, default);
 
             return (walk.Attributes.Type == InodeType.Directory ? FileStatus.Ok : FileStatus.NotDirectory, walk.Attributes.Inode);
         }
+    }
+
+    /// <summary>True if the way from one directory down to another one enters <c>/claims</c>.</summary>
+    /// <param name="store">The volume, now or at an earlier time.</param>
+    /// <param name="top">See <see cref="ClaimRows.Top"/>.</param>
+    private static bool EntersClaims(IVolumeStore store, ulong top, InodeId from, InodeId to)
+    {
+        using var rows = store.OpenSnapshot();
+        return Ancestors.Of(rows, to.Number).TakeWhile(one => one.Number != from.Number).Any(one => one.Number == top);
     }
 }

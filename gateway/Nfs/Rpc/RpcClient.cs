@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Gateway.Protocol.Portmap;
 using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Rpc;
@@ -15,6 +16,9 @@ internal sealed class RpcClient : IDisposable
 {
     /// <summary>The longest accepted reply. Replies to our calls are shorter.</summary>
     private const int ReplyBytesMax = 64 << 10;
+
+    private const int ReservedPortMax = 1023;
+    private const int ReservedPortMin = 600;
 
     private readonly Socket _socket;
     private uint _xid;
@@ -32,7 +36,7 @@ internal sealed class RpcClient : IDisposable
     /// <param name="reservedPort">Use a port below 1024 if permitted: some servers trust only those.</param>
     public static Task<RpcClient> ConnectAsync(
         EndPoint endPoint, RpcCredentials credentials, bool reservedPort, CancellationToken cancellation) =>
-        ConnectAsync(endPoint, credentials, reservedPort ? ReservedPorts.Bind : null, cancellation);
+        ConnectAsync(endPoint, credentials, reservedPort ? BindReservedPort : null, cancellation);
 
     /// <summary>Connects from one of our addresses: some peers accept only the address that they know.</summary>
     public static Task<RpcClient> ConnectAsync(
@@ -95,6 +99,40 @@ internal sealed class RpcClient : IDisposable
         {
             socket.Dispose();
             throw;
+        }
+    }
+
+    /// <summary>Asks a port mapper for the TCP port of a program; 0 if it has none.</summary>
+    public async Task<int> GetPortAsync(uint program, uint version, CancellationToken cancellation)
+    {
+        var wanted = new PortmapMapping(program, version, TransportProtocol.Tcp, 0);
+        var answer = await CallAsync(
+            PortmapProtocol.Program, PortmapProtocol.PortmapVersion, (uint)PortmapProcedure.GetPort, wanted.Write, cancellation);
+        return answer.Succeeded ? (int)Math.Min(new XdrReader(answer.Results.Span).ReadUInt32(), int.MaxValue) : 0;
+    }
+
+    /// <summary>Gives an outgoing connection a port below 1024, if the process may use one.</summary>
+    private static void BindReservedPort(Socket socket)
+    {
+        var any = socket.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
+        var first = RandomNumberGenerator.GetInt32(ReservedPortMin, ReservedPortMax + 1);
+        for (var i = 0; i <= ReservedPortMax - ReservedPortMin; i++)
+        {
+            var port = ReservedPortMin + ((first - ReservedPortMin + i) % (ReservedPortMax - ReservedPortMin + 1));
+            try
+            {
+                socket.Bind(new IPEndPoint(any, port));
+                return;
+            }
+            catch (SocketException busy) when (busy.SocketErrorCode == SocketError.AddressAlreadyInUse)
+            {
+                // The next one may be free.
+            }
+            catch (SocketException refused) when (refused.SocketErrorCode == SocketError.AccessDenied)
+            {
+                // Without the privilege, any port is used.
+                return;
+            }
         }
     }
 

@@ -9,6 +9,9 @@ namespace Gateway.Smb.Commands;
 /// <summary>The CREATE response for an open, with the requested contexts (MS-SMB2 3.3.5.9, "the response").</summary>
 internal static class CreateAnswer
 {
+    /// <summary>Chooses a server's icon in the Finder.</summary>
+    private const string Model = "MacSamba";
+
     public static CreateResponse Of(
         CreateCall call, SmbOpen open, Open file, in InodeAttributes attributes, AccessMask maximalAccess)
     {
@@ -28,7 +31,7 @@ internal static class CreateAnswer
                     (uint)durable.Timeout.TotalMilliseconds, durable.IsPersistent ? DurableFlags.Persistent : DurableFlags.None)
                 : null,
             Lease = lease is null ? null : Show(lease, null),
-            Apple = AppleNegotiation.Answer(call),
+            Apple = AnswerApple(call),
         };
     }
 
@@ -87,6 +90,34 @@ internal static class CreateAnswer
             Flags = lease.ParentKey is null ? flags : flags | Smb2LeaseFlags.ParentKeySet,
             ParentKey = lease.ParentKey ?? Guid.Empty,
             Epoch = epoch,
+        };
+    }
+
+    /// <summary>
+    /// From now on, the session's listings include what the Finder would otherwise query for each file. FLUSH reaches a majority of disks,
+    /// which Time Machine requires of a backup volume.
+    /// </summary>
+    private static AppleAnswer? AnswerApple(CreateCall call)
+    {
+        if (call.Contexts.Apple is not { } query || !call.Request.Tree.Share.IsApple)
+            return null;
+        call.Request.Session.IsApple = true;
+        var server = AppleCapabilities.UnixBased | AppleCapabilities.CopyFile;
+        if (call.Request.Tree.Share.HasAppleModes) server |= AppleCapabilities.NfsAccessControlEntries;
+        var wantsServer = (query.Bitmap & AppleBitmap.ServerCapabilities) != 0;
+        if (wantsServer && (query.Client & AppleCapabilities.ReadDirectoryAttributes) != 0)
+        {
+            server |= AppleCapabilities.ReadDirectoryAttributes;
+            call.Request.Session.ReadsAppleAttributes = true;
+        }
+
+        return new AppleAnswer
+        {
+            Bitmap = query.Bitmap
+                & (AppleBitmap.ServerCapabilities | AppleBitmap.VolumeCapabilities | AppleBitmap.ModelInfo),
+            Server = server,
+            Volume = call.Request.Tree.Share.IsTimeMachine ? AppleVolumeCapabilities.FullSync : AppleVolumeCapabilities.None,
+            Model = Model,
         };
     }
 }

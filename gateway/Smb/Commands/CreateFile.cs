@@ -1,4 +1,6 @@
+using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
+using Gateway.FileSystem.Security;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Apple;
 using Gateway.Smb.Opens;
@@ -15,7 +17,7 @@ internal static class CreateFile
             return NtStatus.NotADirectory;
         var status = CreateSettings.TryRead(call, out var descriptor, out var extendedAttributes);
         if (status == NtStatus.Success && call.Application is { } instance)
-            status = await CreateApplication.CloseFormerAsync(call, instance);
+            status = await CloseFormerInstanceAsync(call, instance);
         if (status != NtStatus.Success)
             return status;
         var tree = call.Request.Tree;
@@ -93,4 +95,34 @@ internal static class CreateFile
         return (size == 0 && call.Request.Session.IsApple && file.Deletion.MayRemoveStream)
             || !await AppleStreams.IsShownAsync(share, file.Tree.Reader, file.Inode, file.StreamName, size, file.Caller);
     }
+
+    /// <summary>
+    /// MS-SMB2 3.3.5.9.13: an application instance that has moved to another client takes over its file. The previous client's open is
+    /// closed if the user may read the file. Returns FileForcedClosed if that open has a version and the request has no higher one.
+    /// </summary>
+    private static async ValueTask<NtStatus> CloseFormerInstanceAsync(CreateCall call, Guid instance)
+    {
+        foreach (var open in call.Request.Server.Opens.OfApplication(instance))
+        {
+            if (open.ClientGuid == call.Request.Connection.ClientGuid
+                || open.Share != call.Request.Tree.Share
+                || open.File is not { } file
+                || !CaseFolding.AreEqual(file.StreamName.Span, call.Path.Stream.Span)
+                || !await CreateNames.ReachAsync(call, file))
+            {
+                continue;
+            }
+
+            if (open.AppInstanceVersion is { } former && (call.ApplicationVersion is not { } version || version <= former))
+                return NtStatus.FileForcedClosed;
+
+            var (status, rights) = await OpenRights.GrantedAsync(file.Tree, file.File, null, call.Request.Tree.Token, call.Request.Aborted);
+            if (status == FileStatus.Unavailable) return status.ToNtStatus();
+            if (MayRead(rights)) await open.CloseAsync();
+        }
+
+        return NtStatus.Success;
+    }
+
+    private static bool MayRead(AccessMask rights) => ((rights | AccessMask.Synchronize) & AccessMask.FileRead) == AccessMask.FileRead;
 }

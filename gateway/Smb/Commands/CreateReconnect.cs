@@ -1,6 +1,7 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
 using Gateway.Protocol.Smb2;
+using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
 
@@ -14,7 +15,7 @@ internal static class CreateReconnect
     public static async ValueTask<NtStatus> OpenAsync(CreateCall call)
     {
         var opens = call.Request.Server.Opens;
-        if (ReconnectLookup.Find(call) is not { } open || open.File is not { } file || !ReconnectLookup.IsMeant(call, open, file))
+        if (Find(call) is not { } open || open.File is not { } file || !IsMeant(call, open, file))
             return await RefuseAsync(call, NtStatus.ObjectNameNotFound);
         if (!open.Durable!.Owner.Equals(call.Request.Session.Token.User))
             return NtStatus.AccessDenied;
@@ -44,4 +45,39 @@ internal static class CreateReconnect
 
     private static async ValueTask<bool> IsNamedAsync(CreateCall call, Open file) =>
         file.StreamName.Span.SequenceEqual(call.Path.Stream.Span) && await CreateNames.LeadToAsync(call, file);
+
+    /// <summary>A client that missed the response, and so lacks the id, may identify a persistent open by its CreateGuid.</summary>
+    private static SmbOpen? Find(CreateCall call)
+    {
+        // Guests cannot be told apart, so one could take the open of another.
+        if (call.Request.Tree.IsWriteOnly)
+            return null;
+
+        var opens = call.Request.Server.Opens;
+        if (opens.TryGetDurable((call.ReconnectV2?.File ?? call.Contexts.DurableReconnect!.Value).Persistent, out var open))
+            return open;
+        return call.ReconnectV2 is { } reconnect
+            && CreatePersistent.IsNamed(call, reconnect, out var create)
+            && opens.Replays.Find(call.Request.Connection.ClientGuid, create) is { IsPersistent: true } named
+            ? named
+            : null;
+    }
+
+    private static bool IsMeant(CreateCall call, SmbOpen open, Open file)
+    {
+        // A v1 handle has a zero CreateGuid. A v2 handle may also be reconnected as v1.
+        var isSame = call.ReconnectV2 is not { } reconnect || open.Durable!.CreateGuid == reconnect.CreateGuid;
+        if (!isSame || open.Share != call.Request.Tree.Share)
+            return false;
+        if (open.IsPersistent && ((call.ReconnectV2?.Flags ?? default) & DurableFlags.Persistent) == 0)
+            return false;
+
+        // The request must name the lease, and come from the client that holds it.
+        if (file.Caching.Lease is not { } lease)
+            return call.Contexts.Lease is null;
+        return call.Contexts.Lease is { } named
+            && named.Key == lease.Key
+            && named.Version == lease.Version
+            && open.ClientGuid == call.Request.Connection.ClientGuid;
+    }
 }

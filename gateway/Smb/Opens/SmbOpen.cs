@@ -1,6 +1,7 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
 using Gateway.Protocol.Smb2;
+using Gateway.Smb.Apple;
 using Gateway.Smb.Pipes;
 using Gateway.Smb.Sessions;
 using Gateway.Smb.Trees;
@@ -100,6 +101,14 @@ internal sealed partial class SmbOpen
     /// <summary>Listings through the open include the Finder's attributes.</summary>
     public bool ReadsAppleAttributes => _session is { ReadsAppleAttributes: true };
 
+    /// <inheritdoc/>
+    public NameMatch NameMatch => AppleNames.MatchOf(Session);
+
+    public DirectoryWatch Changes { get; } = new();
+
+    /// <summary>The share hides files of this name.</summary>
+    public bool IsHiddenByName => File is { } file && Share.Hidden.Contains(file.Name.Span);
+
     /// <summary>
     /// Runs the action when the open ends, or immediately if it has ended. Used to cancel waiting requests. The action must not throw.
     /// </summary>
@@ -161,6 +170,13 @@ internal sealed partial class SmbOpen
 
         CatchUp();
         return true;
+    }
+
+    /// <summary>The attributes as clients of this share see them.</summary>
+    public InodeAttributes Show(in InodeAttributes attributes)
+    {
+        var shown = attributes with { Size = AppleStreams.ShownSize(Share, File!, attributes.Size) };
+        return IsHiddenByName ? shown with { Dos = shown.Dos | DosAttributes.Hidden } : shown;
     }
 
     /// <summary>True for the one caller that ends the open; it continues with <see cref="TearDownAsync"/>.</summary>

@@ -1,5 +1,7 @@
+using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Trees;
@@ -173,6 +175,21 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
         }
     }
 
+    /// <summary>Unguessable, because nothing else tells one client's open from another's. Zero and all ones mean no file.</summary>
+    /// <param name="persistent">The persistent half; null for any.</param>
+    private static FileId NewRandomId(ulong? persistent)
+    {
+        Span<byte> random = stackalloc byte[FileId.Bytes];
+        while (true)
+        {
+            RandomNumberGenerator.Fill(random);
+            var id = new FileId(
+                persistent ?? BinaryPrimitives.ReadUInt64LittleEndian(random), BinaryPrimitives.ReadUInt64LittleEndian(random[8..]));
+            if (id.Persistent is not (0 or ulong.MaxValue) && id.Volatile is not (0 or ulong.MaxValue))
+                return id;
+        }
+    }
+
     private async ValueTask EndAsync(SmbSession session, Func<SmbOpen, bool> isMeant, bool keepsDurable)
     {
         SmbOpen[] ended;
@@ -212,7 +229,7 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
     {
         while (true)
         {
-            var id = RandomIds.Next(persistent);
+            var id = NewRandomId(persistent);
             if ((persistent is not null || !_byPersistent.ContainsKey(id.Persistent)) && !_byVolatile.ContainsKey(id.Volatile))
                 return id;
         }

@@ -190,7 +190,7 @@ public sealed class CommandLineTests
     [TestCase("file versions /a", "'file get PATH --at TIME'")]
     [TestCase("history /a", "'file get PATH --at TIME'")]
     [TestCase("history show /a", "'file get PATH --at TIME'")]
-    [TestCase("quota set /docs --hard 1G", "Example: nasgate quota set directory /docs --hard 50G")]
+    [TestCase("quota set /docs --hard 1G", "Example: nasgate quota set directory /Sales --hard 50G")]
     [TestCase("usr list --json", "unknown command 'usr'; did you mean 'user'?")]
     [TestCase("snapshot craete", "did you mean 'snapshot add'?")]
     [TestCase("snapshot restore a", "did you mean 'restore'?")]

@@ -32,14 +32,14 @@ internal static class ClaimRoutes
     private static Route[] OfSnapshots =>
     [
         new Route("GET volumes/{volume}/claim-snapshots", Role.Viewer, "claim snapshot list", "List the snapshots of claims by name")
-            .Answers(call => call.Operations.ClaimSnapshots.ListAsync(call.RequireServedVolume(), call.Aborted)),
+            .Answers(call => call.Operations.Claims.ListSnapshotsAsync(call.RequireServedVolume(), call.Aborted)),
         new Route($"GET {Snapshot}", Role.Viewer, "claim snapshot show", "Get the snapshot of a claim")
-            .Answers(call => call.Operations.ClaimSnapshots.GetAsync(call.RequireServedVolume(), call["name"], call.Aborted)),
+            .Answers(call => call.Operations.Claims.GetSnapshotAsync(call.RequireServedVolume(), call["name"], call.Aborted)),
         new Route($"PUT {Snapshot}", Role.Administrator, "claim snapshot add", "Take a snapshot of a claim, unless it exists")
             .Answers<NewClaimSnapshot, ClaimSnapshotReport>((call, wanted) =>
-                call.Operations.ClaimSnapshots.AddAsync(call.RequireServedVolume(), call["name"], wanted.Claim, call.Aborted)),
+                call.Operations.Claims.AddSnapshotAsync(call.RequireServedVolume(), call["name"], wanted.Claim, call.Aborted)),
         new Route($"DELETE {Snapshot}", Role.Administrator, "claim snapshot remove", "Delete the snapshot of a claim")
-            .Does(call => call.Operations.ClaimSnapshots.RemoveAsync(call.RequireServedVolume(), call["name"], call.Aborted)),
+            .Does(call => call.Operations.Claims.RemoveSnapshotAsync(call.RequireServedVolume(), call["name"], call.Aborted)),
     ];
 }
 

@@ -32,7 +32,7 @@ internal static class ClientRoutes
         .Where(open => IsWanted(call, open.Path, open.User, open.From));
 
     private static IEnumerable<LockReport> ListLocks(ApiCall call, PathMask mask) => SmbOpens.ListLocks(call.Gateway)
-        .Concat(NfsLocks.List(call.Gateway))
+        .Concat(NfsClients.ListLocks(call.Gateway))
         .Select(held => held with { Path = mask.Apply(held.Volume, held.Path) })
         .Where(held => IsWanted(call, held.Path, held.User, held.From));
 
@@ -43,7 +43,7 @@ internal static class ClientRoutes
     private static string GatewayOf(ApiCall call) => call["id"].Split(':')[0];
 
     private static async Task<bool> TryReleaseAsync(ApiCall call) =>
-        await NfsLocks.TryReleaseAsync(call.Gateway, call["id"]) || await SmbOpens.TryCloseAsync(call.Gateway, call["id"]);
+        await NfsClients.TryReleaseLocksAsync(call.Gateway, call["id"]) || await SmbOpens.TryCloseAsync(call.Gateway, call["id"]);
 
     private static async Task RequireAsync(Task<bool> found, string what, ApiCall call)
     {

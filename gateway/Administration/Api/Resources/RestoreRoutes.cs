@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Serialization;
 using Gateway.Administration.Api.Files;
+using Gateway.Administration.Operations;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Restores;
 using Gateway.Identity.Users;
@@ -43,7 +44,7 @@ internal static class RestoreRoutes
             IsByRoot = isAdministrator,
             KeepsPermissions = restore.KeepPermissions,
         };
-        if (call.Identity.Role < Role.Operator) order = await OwnRestore.LimitAsync(call, order);
+        if (call.Identity.Role < Role.Operator) order = await LimitToCallerAsync(call, order);
         return await call.Operations.Restores.RunAsync(call.RequireServedVolume(), order, Audit, call.Aborted);
 
         void Audit(RestoreResult done) => call.Gateway.Audit.Note(
@@ -71,6 +72,25 @@ internal static class RestoreRoutes
             [.. changes.ServedPaths.Select(Mask)]);
 
         string Mask(string path) => mask.Apply(call["volume"], path);
+    }
+
+    /// <summary>Allows what a share would (ADR 45). Checks the way to the path, now and then; the file system checks the rest.</summary>
+    private static async Task<RestoreOrder> LimitToCallerAsync(ApiCall call, RestoreOrder order)
+    {
+        var writable = SharedFolders.Of(call, call["volume"]).Writable;
+        var visit = FileVisit.Of(call) with { Within = writable };
+        if (writable.DepthOf(VolumePath.Split(order.Path)) < 0)
+            throw new ApiException(403, $"{order.Path} is not in a share that can be changed", "download the earlier version instead");
+
+        var now = await visit.WalkAsync(order.Path);
+        if (now.Status is not (FileStatus.NoEntry or FileStatus.PathNotFound)) ApiException.Require(now.Status, order.Path);
+        var at = order.Second is { } second ? PointInTimeText.Format(second) : order.Snapshot!;
+        var then = await visit.At(at).WalkAsync(order.Path);
+        if (then.Status is FileStatus.NoEntry or FileStatus.PathNotFound)
+            throw new ApiException(404, $"{order.Path} did not exist at {at}", "choose another time");
+
+        ApiException.Require(then.Status, order.Path);
+        return order with { OnBehalfOf = visit.Caller };
     }
 }
 

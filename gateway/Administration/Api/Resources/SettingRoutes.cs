@@ -32,7 +32,7 @@ internal static class SettingRoutes
         new Route("PUT settings/nfs", Role.Administrator, "setting set nfs", "Choose the computers that may mount whole volumes over NFS")
             .Answers<NfsChoice, NfsReport>(ChooseNfsAsync),
         new Route("PUT settings/balance", Role.Administrator, "setting set balance", "Enable or disable moves of volumes by load")
-            .Does<Switch>((call, balance) => call.Operations.Balance.SetAsync(balance.On, call.Aborted)),
+            .Does<Switch>((call, balance) => call.Operations.Settings.SetBalanceAsync(balance.On, call.Aborted)),
         new Route("PUT settings/majority-reads", Role.Administrator, "setting set majority-reads", "Enable or disable majority reads")
             .Does<Switch>((call, reads) => call.Gateway.Reads.SetAsync(reads.On, call.Aborted)),
         new Route("DELETE settings/{name}", Role.Administrator, "setting remove", "Turn mail, webhook or syslog off")
@@ -49,7 +49,7 @@ internal static class SettingRoutes
             known.Syslog is null ? null : known.Syslog with { Key = null },
             known.AuditsReads, !IPAddress.IsLoopback(options.Listen), options.MayChooseNetwork,
             webhook is null ? null : known.WebhookFormat ?? WebhookBody.FormatOf(webhook),
-            await call.Operations.Balance.IsOnAsync(call.Aborted), known.SecondFactor)
+            await call.Operations.Settings.IsBalancingAsync(call.Aborted), known.SecondFactor)
         {
             Nfs = await call.Operations.Exports.ShowChoiceAsync(call.Aborted),
             MajorityReads = await call.Gateway.Reads.ReadAsync(call.Aborted),

@@ -1,7 +1,9 @@
 using System.Buffers.Text;
+using System.Net;
 using Gateway.Cluster.Domain;
 using Gateway.Hosting;
 using Gateway.Identity.Users.Domains;
+using Gateway.Settings;
 
 namespace Gateway.Administration.Operations.Accounts;
 
@@ -33,7 +35,8 @@ internal sealed class DomainOperations(GatewayParts gateway)
     private readonly DomainParts _parts = gateway.Domain;
     private int _tests;
 
-    public NetworkWarnings Network { get; } = new(gateway);
+    /// <summary>Set at the start of a gateway.</summary>
+    public NetworkPresence? Presence { private get; set; }
 
     /// <param name="tests">Asks a controller now.</param>
     public async Task<DomainReport> ReportAsync(bool tests, CancellationToken cancellation)
@@ -41,7 +44,7 @@ internal sealed class DomainOperations(GatewayParts gateway)
         try
         {
             if (tests && Interlocked.Increment(ref _tests) <= TestsMax) await _parts.Health.TestAsync(cancellation);
-            return DomainReport.Of(_known.Newest?.Record, [.. _parts.Health.Checks, .. Network.List()]);
+            return DomainReport.Of(_known.Newest?.Record, [.. _parts.Health.Checks, .. CheckNetwork()]);
         }
         finally
         {
@@ -53,7 +56,7 @@ internal sealed class DomainOperations(GatewayParts gateway)
         _parts.Join.CheckAsync(target, cancellation);
 
     public Task<DomainReport> JoinAsync(DomainJoinRequest asked, CancellationToken cancellation) => ReportAfterAsync(
-        _parts.Join.JoinAsync(asked.Target, asked.User, asked.Password, Network.AnnouncedName, cancellation), tests: true, cancellation);
+        _parts.Join.JoinAsync(asked.Target, asked.User, asked.Password, Presence?.LocalName, cancellation), tests: true, cancellation);
 
     public Task<DomainReport> ImportAsync(NewKeytab asked, CancellationToken cancellation)
     {
@@ -111,5 +114,15 @@ internal sealed class DomainOperations(GatewayParts gateway)
         }
 
         return await ReportAsync(tests, cancellation);
+    }
+
+    /// <summary>What keeps the clients of a domain from reaching the cluster.</summary>
+    private DomainCheck[] CheckNetwork()
+    {
+        if (gateway.Users.Domain.Newest is not { Keytab: not null, Record: var domain }) return [];
+        if (IPAddress.IsLoopback(gateway.Options.Listen))
+            return [DomainCheck.Warning("network", "only this machine is served", NetworkChoice.Advise(gateway.Options))];
+
+        return DomainCheck.OfAnnounced(Presence?.LocalName, domain) is { } unknown ? [unknown] : [];
     }
 }

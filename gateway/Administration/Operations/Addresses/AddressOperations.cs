@@ -18,9 +18,6 @@ internal sealed class AddressOperations(GatewayParts gateway)
     public static IPAddress Parse(string text) =>
         SettingParsers.Address(text, out var address) ? address : throw OperationException.Invalid($"'{text}' is not a valid IP address");
 
-    /// <summary>All addresses, as this gateway sees them.</summary>
-    public IEnumerable<AddressReport> List() => new AddressListing(gateway).List();
-
     /// <summary>Checks the address at this gateway and on its network, and records it. The gateways follow a moment later.</summary>
     public async Task<IPAddress> AddAsync(NewAddress asked, CancellationToken cancellation)
     {
@@ -48,6 +45,22 @@ internal sealed class AddressOperations(GatewayParts gateway)
                 : OperationException.NotFound("address", $"{address}")),
         cancellation);
 
+    /// <summary>Describes the service addresses as this gateway sees them.</summary>
+    public IEnumerable<AddressReport> List()
+    {
+        var plan = gateway.Addresses.Plan;
+        var volumes = gateway.Volumes.Lifecycles.Select(lifecycle => lifecycle.Volume).ToList();
+        return
+        [
+            .. plan.Record.Addresses.Select(address => Describe(
+                address.Ip, address.Volume, [.. volumes.Where(volume => plan.AddressesOf(volume).Contains(address))],
+                gateway.Addresses.SiteOf(address.Ip) ?? plan.Sites[address.Ip])),
+            .. plan.Given.Select(address => Describe(
+                address.Address, address.Volumes[0], address.Volumes,
+                new AddressSite(HostAddress.NetworkOf(address.Address, address.PrefixLength), address.Device)) with { IsOption = true }),
+        ];
+    }
+
     private static RecordedAddress Read(NewAddress asked)
     {
         var parts = asked.Address.Split('/', 2);
@@ -65,5 +78,13 @@ internal sealed class AddressOperations(GatewayParts gateway)
         if (record.Find(address) is not null || IsOption(address)) throw OperationException.AlreadyExists("address", $"{address}");
         if (record.Addresses.Count >= AddressRecord.AddressesMax)
             throw OperationException.LimitExceeded(AddressRecord.AddressesMax, "addresses");
+    }
+
+    private AddressReport Describe(IPAddress address, string? volume, IReadOnlyList<string> volumes, AddressSite site)
+    {
+        var (name, isHere) = (gateway.Options.Name, gateway.Addresses.Held.Any(held => held.Address.Equals(address)));
+        return new AddressReport(
+            $"{address}", volume, volumes, isHere ? name : null, isHere ? gateway.Addresses.Network.ConnectionsTo(address).Count : 0,
+            IsOption: false, [new AddressAtGateway(name, site.Network?.ToString(), site.Device, site.Problem)]);
     }
 }

@@ -4,7 +4,7 @@ using Gateway.Hosting;
 
 namespace Gateway.Administration.Operations.Claims;
 
-/// <summary>Manages the claims of volumes that this gateway serves (ADR 48).</summary>
+/// <summary>Manages the claims of volumes that this gateway serves, and their snapshots (ADR 48).</summary>
 internal sealed class ClaimOperations(GatewayParts gateway)
 {
     public const int PageMax = 1000;
@@ -59,5 +59,29 @@ internal sealed class ClaimOperations(GatewayParts gateway)
         return await _owned.TryAsync(async patience => archive = await claims.RemoveAsync(name, patience))
             ? new(archive)
             : throw OwnedClaims.Busy();
+    }
+
+    /// <summary>In the order of their names.</summary>
+    public Task<List<ClaimSnapshotReport>> ListSnapshotsAsync(string volume, CancellationToken cancellation) =>
+        _owned.ReadAsync(volume, tree => tree.Claims.Table.ListSnapshots().ConvertAll(ClaimSnapshotReport.Of), cancellation);
+
+    public async Task<ClaimSnapshotReport> GetSnapshotAsync(string volume, string name, CancellationToken cancellation) =>
+        await _owned.ReadAsync(volume, tree => tree.Claims.Table.FindSnapshot(ClaimName.Require(name)), cancellation) is { } snapshot
+            ? ClaimSnapshotReport.Of(snapshot)
+            : throw OperationException.NotFound("claim snapshot", name);
+
+    public async Task<ClaimSnapshotReport> AddSnapshotAsync(string volume, string name, string claim, CancellationToken cancellation)
+    {
+        var claims = await _owned.FindAsync(volume, name, cancellation);
+        if (!await _owned.TryAsync(patience => claims.Snapshots.AddAsync(name, ClaimName.Require(claim), patience)))
+            throw OwnedClaims.Busy();
+        return await GetSnapshotAsync(volume, name, cancellation);
+    }
+
+    public async Task RemoveSnapshotAsync(string volume, string name, CancellationToken cancellation)
+    {
+        await GetSnapshotAsync(volume, name, cancellation);
+        var claims = await _owned.FindAsync(volume, name, cancellation);
+        if (!await _owned.TryAsync(patience => claims.Snapshots.RemoveAsync(name, patience))) throw OwnedClaims.Busy();
     }
 }

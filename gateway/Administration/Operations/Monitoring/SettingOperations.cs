@@ -3,11 +3,12 @@ using Gateway.Cluster.Records;
 using Gateway.Cluster.Reports;
 using Gateway.Hosting;
 using Gateway.Network.Sockets;
+using Gateway.Replication.Control;
 using Gateway.Telemetry.Audit;
 
 namespace Gateway.Administration.Operations.Monitoring;
 
-/// <summary>Checks and stores where alerts and the audit trail go. Secrets are sealed, and never returned.</summary>
+/// <summary>Checks and stores the settings of the cluster. Secrets are sealed, and never returned.</summary>
 internal sealed class SettingOperations(GatewayParts gateway)
 {
     private AdminSeal Seal => new(gateway.Secret);
@@ -68,6 +69,17 @@ internal sealed class SettingOperations(GatewayParts gateway)
     {
         if (!HostPort.TryParse(server, portMissing: 1, out _))
             throw OperationException.Invalid($"'{server}' is not a valid host or host:port");
+    }
+
+    /// <summary>Whether volumes with an address of their own are moved by load.</summary>
+    public async Task<bool> IsBalancingAsync(CancellationToken cancellation) =>
+        BalanceRecord.Read(await gateway.Control.ReadAsync(BalanceRecord.Key, cancellation)).On;
+
+    public async Task SetBalanceAsync(bool isOn, CancellationToken cancellation)
+    {
+        ControlValue? read;
+        do read = await gateway.Control.ReadAsync(BalanceRecord.Key, cancellation);
+        while (!await (BalanceRecord.Read(read) with { On = isOn }).TryReplaceAsync(gateway.Control, read, cancellation));
     }
 
     private Task ChangeAsync(Func<AdministrationRecord, AdministrationRecord> change, CancellationToken cancellation) =>

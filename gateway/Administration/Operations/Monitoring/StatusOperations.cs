@@ -1,6 +1,9 @@
+using Gateway.Cluster.Machines.Failures;
 using Gateway.Cluster.Reports;
 using Gateway.Hosting;
+using Gateway.Hosting.Serving;
 using Gateway.Replication.Links;
+using Gateway.Replication.Owner;
 
 namespace Gateway.Administration.Operations.Monitoring;
 
@@ -11,7 +14,7 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
     private readonly ClientLoad _load = new(gateway);
     private readonly EncryptionSurvey _encryption = new(gateway);
 
-    public StatusReport Get() => Describe(new VolumeReports(gateway).List());
+    public StatusReport Get() => Describe(ListVolumes());
 
     public IReadOnlyList<CertificateReport> ListCertificates() => CertificateReport.Of(trust, gateway.Time.GetUtcNow());
 
@@ -35,4 +38,27 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
         EncryptionAtRest = _encryption.List(volumes),
         Loops = gateway.Loops.Reports,
     };
+
+    /// <summary>Reports the volumes as this gateway sees them, and whether it could serve them.</summary>
+    private IReadOnlyList<VolumeReport> ListVolumes() =>
+    [
+        .. gateway.Statuses.Select(status => NodeFailures.LimitJournal(status.ToReport()) with
+        {
+            Obstacle = FindObstacle(status),
+            Address = gateway.Volumes.Places.Of(status)?.ToString(),
+            Exports = gateway.Server.PathsOf(status.Volume),
+            ClosedExports = gateway.Volumes.Places.Of(status) is { } place
+                ? [.. gateway.Server.PathsOf(status.Volume).Except(gateway.Server.PathsOf(status.Volume, place))]
+                : null,
+            ProtectedExports = MountCommand.ListProtected(gateway.Server, status.Volume),
+            HasPortmap = status.Role == "owner" ? gateway.Server.Protocols?.IsInPortmap : null,
+            IsStopped = gateway.Server.IsStopped(status.Volume),
+        }),
+    ];
+
+    private string? FindObstacle(VolumeStatus status) =>
+        !gateway.Addresses.Plan.CanHold(status.Volume) ? "cannot hold the service address"
+        : status.Role != "owner" && gateway.DiskWatch.Failed.Any(disk => !disk.IsAdded) ? "cannot use its data disk"
+        : status.Role == "standby" && gateway.Volumes.Find(status.Volume) is { IsCaughtUp: false } ? "is not ready to take over yet"
+        : null;
 }

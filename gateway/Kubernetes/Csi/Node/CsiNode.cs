@@ -12,10 +12,12 @@ internal sealed class CsiNode(string machine, IMounts mounts, TimeProvider time)
         [Capability.GetVolumeStats, Capability.VolumeCondition, Capability.SingleNodeMultiWriter];
 
     private readonly ClaimMounts _claims = new(mounts);
-    private readonly UsageCalls _usage = new(mounts, time);
 
     // The kubelet waits for two minutes.
     private readonly BlockingCalls _changes = new(TimeSpan.FromSeconds(90), time);
+
+    // Not shared with mounting: a measurement that hangs must not keep a pod from being deleted.
+    private readonly BlockingCalls _measurements = new(TimeSpan.FromSeconds(30), time);
 
     public override Task<NodeGetInfoResponse> NodeGetInfo(NodeGetInfoRequest request, ServerCallContext context) =>
         Task.FromResult(new NodeGetInfoResponse { NodeId = machine });
@@ -47,8 +49,28 @@ internal sealed class CsiNode(string machine, IMounts mounts, TimeProvider time)
         });
     }
 
-    public override Task<NodeGetVolumeStatsResponse> NodeGetVolumeStats(NodeGetVolumeStatsRequest request, ServerCallContext context) =>
-        _usage.MeasureAsync(request);
+    /// <summary>The usage of a mounted claim, and whether its server responds.</summary>
+    public override async Task<NodeGetVolumeStatsResponse> NodeGetVolumeStats(NodeGetVolumeStatsRequest request, ServerCallContext context)
+    {
+        CsiErrors.Required(request.VolumeId, "volume_id");
+        var path = Path.TrimEndingDirectorySeparator(CsiErrors.Required(request.VolumePath, "volume_path"));
+        if (!mounts.List().Any(entry => entry.Target == path)) throw CsiErrors.Of(StatusCode.NotFound, $"no volume is mounted at {path}");
+
+        try
+        {
+            var (bytes, bytesFree, available, files, filesFree) = await _measurements.RunAsync(path, () => mounts.Measure(path));
+            VolumeUsage[] usage =
+            [
+                new() { Unit = VolumeUsage.Types.Unit.Bytes, Total = bytes, Used = bytes - bytesFree, Available = available },
+                new() { Unit = VolumeUsage.Types.Unit.Inodes, Total = files, Used = files - filesFree, Available = filesFree },
+            ];
+            return new() { Usage = { usage }, VolumeCondition = new() { Message = "the server responds" } };
+        }
+        catch (Exception error) when (error is MountException or RpcException)
+        {
+            return new() { VolumeCondition = new() { Abnormal = true, Message = (error as RpcException)?.Status.Detail ?? error.Message } };
+        }
+    }
 
     private static string TargetOf(string volume, string path)
     {

@@ -21,10 +21,10 @@ internal sealed class CsiController(DriverClient api) : Controller.ControllerBas
         RunAsync(VolumeCalls.ValidateAsync, request, context);
 
     public override Task<ListVolumesResponse> ListVolumes(ListVolumesRequest request, ServerCallContext context) =>
-        RunAsync(VolumeListing.ListAsync, request, context);
+        RunAsync(VolumeCalls.ListAsync, request, context);
 
     public override Task<GetCapacityResponse> GetCapacity(GetCapacityRequest request, ServerCallContext context) =>
-        RunAsync(VolumeListing.GetCapacityAsync, request, context);
+        RunAsync(VolumeCalls.GetCapacityAsync, request, context);
 
     public override Task<CreateSnapshotResponse> CreateSnapshot(CreateSnapshotRequest request, ServerCallContext context) =>
         RunAsync(SnapshotCalls.CreateAsync, request, context);

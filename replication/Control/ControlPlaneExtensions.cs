@@ -1,8 +1,10 @@
 namespace Gateway.Replication.Control;
 
-/// <summary>Deletes keys of the control plane without a condition.</summary>
-public static class ControlDeletion
+/// <summary>Operations that every control plane gets from its basic ones.</summary>
+public static class ControlPlaneExtensions
 {
+    private const string ProbeKey = "probe";
+
     /// <summary>Deletes the key whatever its version. Returns false if it did not exist.</summary>
     /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public static async Task<bool> DeleteAsync(this IControlPlane control, string key, CancellationToken cancellation)
@@ -15,4 +17,9 @@ public static class ControlDeletion
 
         return false;
     }
+
+    /// <summary>Finds out whether a takeover could write. A full etcd still answers reads. The condition never holds.</summary>
+    /// <exception cref="ControlPlaneException">It does not answer, or refuses writes.</exception>
+    public static async Task ProbeWriteAsync(this IControlPlane control, CancellationToken cancellation) =>
+        await control.CompareAndSetAsync(ProbeKey, long.MaxValue, "{}", cancellation);
 }
