@@ -15,7 +15,7 @@ internal sealed class JobQueue(JobRunner runner, IVolumeStore store, Func<IRowRe
 
     public bool Holds(IRowReader rows, JobRecord record) => findStored(rows)?.Record.Key == record.Key;
 
-    /// <summary>Runs the stored job, or joins such a run. Leaves it to whoever has the turn. False if the volume is unavailable.</summary>
+    /// <summary>Finishes the stored job, unless another caller has the turn and will. False if the volume is unavailable.</summary>
     public Task<bool> ResumeAsync()
     {
         lock (_gate)

@@ -31,8 +31,9 @@ internal static class JobRows
     /// <summary>Gives a record the next id.</summary>
     public static JobRecord Add(MutationContext rows, JobRecord record)
     {
-        var id = List(rows).Select(one => one.Id).DefaultIfEmpty().Max() + 1;
-        Put(rows, record = record with { Id = id, Path = record.Path[..Math.Min(record.Path.Length, PathLettersMax)] });
+        // A path that is cut could name a directory above, which an undo must not touch.
+        if (record.Path.Length > PathLettersMax) record = record with { Path = record.Path[..PathLettersMax] + "…", Undo = 0 };
+        Put(rows, record = record with { Id = List(rows).Select(one => one.Id).DefaultIfEmpty().Max() + 1 });
         return record;
     }
 
@@ -41,8 +42,10 @@ internal static class JobRows
         if (!record.IsActive())
         {
             rows.Delete(KeyOf(Active, record.Id));
-            foreach (var old in List(rows, Ended).Where(one => one.Kind == record.Kind).SkipLast(EndedMax - 1))
-                rows.Delete(KeyOf(Ended, old.Id));
+
+            // The highest id stays whatever the clocks have said, so that no id is used twice.
+            var others = List(rows, Ended).Where(one => one.Kind == record.Kind).SkipLast(1);
+            foreach (var old in others.OrderBy(one => one.Ended ?? one.Began).SkipLast(EndedMax - 2)) rows.Delete(KeyOf(Ended, old.Id));
         }
 
         var json = JsonSerializer.SerializeToUtf8Bytes(record, JobJson.Default.JobRecord);

@@ -44,7 +44,7 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
         if (FindFormerSuccessor(place, source, past) is not { } former || former == own) return own;
         if (!former.Origin.IsOwn && (former.Origin.Follows || former.Origin != own.Origin || former.Uid != own.Uid)) return own;
 
-        // Whoever may write the directory could have made and deleted it, unseen. They get no more than by copying the restored inode.
+        // Any writer of the directory could have made the successor. So it must give them no more than a copy of the inode would.
         if (parent is not null && AdmitsWritersOf(parent, own))
             return (CanWritersReplace(parent, own) ? former : ToReadOnly(own, former, past.Inode.IsDirectory)) with { Limit = own.Limit };
 

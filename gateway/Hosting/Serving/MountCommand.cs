@@ -41,7 +41,7 @@ internal static partial class MountCommand
            select new ProtectedExport(export.Path, protection.MountOptions, host),
     ];
 
-    /// <summary>Mounts over SMB from Linux. Here and below, no user means the Kerberos ticket of whoever mounts.</summary>
+    /// <summary>Mounts over SMB from Linux. Without a user, the client logs on with its Kerberos ticket.</summary>
     public static string Smb(HostPort place, string share, string? user)
     {
         var port = place.Port == SmbOptions.StandardPort ? "" : string.Create(CultureInfo.InvariantCulture, $",port={place.Port}");

@@ -92,6 +92,37 @@ public sealed class JobRunnerTests : HistoryFixture
         Assert.That((Newest.State, Newest.Problem), Is.EqualTo((JobState.Failed, "the nodes are full")));
     }
 
+    [Test]
+    public async Task The_result_of_a_long_job_outlasts_those_that_ended_before_it()
+    {
+        var slow = new HeldJob(new(JobKind.Verify, -1, "/"));
+        var running = Tree.Jobs.RunAsync(slow);
+        await slow.Begun.Task;
+        for (var key = 0; key < JobRows.EndedMax; key++) await FinishAsync(new(JobKind.Verify, key, "/"));
+        Advance(1);
+        slow.Outcome.SetResult(FileStatus.Ok);
+        await running;
+
+        await FinishAsync(new(JobKind.Verify, -2, "/"));
+
+        Assert.That(Tree.Jobs.List().Select(job => job.Id), Has.Member(1).And.Exactly(JobRows.EndedMax).Items);
+    }
+
+    [Test]
+    public async Task A_path_that_is_cut_has_no_undo_because_it_could_name_a_folder_above()
+    {
+        await FinishAsync(new(JobKind.Verify, 1, string.Concat(Enumerable.Repeat("/dir", 3000))) { Undo = 7 });
+
+        Assert.That((Newest.Undo, Newest.Path[^5..]), Is.EqualTo((0L, "/dir…")));
+    }
+
+    private Task<FileStatus> FinishAsync(JobRecord record)
+    {
+        var job = new HeldJob(record);
+        job.Outcome.SetResult(FileStatus.Ok);
+        return Tree.Jobs.RunAsync(job);
+    }
+
     private async Task ChangeAsync()
     {
         var job = new PermissionJob(Tree.Root, "/") { IsRecursive = true, Grants = [new(Trustee.User(Bob.Uid), AccessLevel.Write)] };
