@@ -52,12 +52,11 @@ const cancel = (volume: string, { id, kind, path }: Job) =>
   });
 
 /** The job may be old, so its undo can do much more than the job did. */
-const undoLater = (volume: string, path: string, at: string) =>
+const undoLater = (volume: string, { path, undoOnly }: Job, at: string) =>
   action({
-    ...undo(volume, { path, recursive: true }, at),
-    details: <p class="note warning">Files and folders in it that were closed since then open again.</p>,
+    ...undo(volume, { path, undoOnly, recursive: true }, at),
     grave: true,
-    preview: () => previewAccess(url`POST volumes/${volume}/permissions/restore/preview?path=${path}`, { at: utc(at), recursive: true }),
+    preview: () => previewAccess(url`POST volumes/${volume}/permissions/restore/preview?path=${path}`, { at: utc(at), only: undoOnly, recursive: true }),
   });
 
 function Progress({ of: { kind, state, done, total, secondsLeft, problem } }: { of: Job }) {
@@ -84,7 +83,7 @@ function Actions({ volume, job }: { volume: string; job: Job }) {
       </button>
     );
   if (!job.undo || state === "cancelling") return null;
-  if (kind === "permissions") return <Do needs="administrator" label="Undo" action={undoLater(volume, path, job.undo)} />;
+  if (kind === "permissions") return <Do needs="administrator" label="Undo" action={undoLater(volume, job, job.undo)} />;
   return job.restore?.replaces ? <Restore label="Undo" volume={volume} path={path} at={utc(job.undo)} /> : null;
 }
 

@@ -15,7 +15,7 @@ internal static class JobText
     {
         var total = job.Kind == JobKind.Verify ? StatusTables.Size(job.Total) : CountText.Format(job.Total, "item");
         if (job.State == JobState.Done) return total;
-        if (job.Total == 0) return job.IsActive() ? "preparing" : "nothing";
+        if (job.Total == 0) return job.IsActive() ? "preparing" : "none";
 
         var part = string.Create(CultureInfo.InvariantCulture, $"{job.Done * 100 / job.Total}% of {total}");
         return job.SecondsLeft is { } seconds ? $"{part}, about {DurationText.Format(Round(seconds))} left"
@@ -40,7 +40,9 @@ internal static class JobText
     /// <summary>The same for any job; null if there is none.</summary>
     public static string? Undo(JobReport job) => job.Undo is not { } undo ? null
         : job.Restore is { } restore ? UndoRestore(job.Path, undo, restore.Replaces, restore.KeepsPermissions)
-        : $"permission restore {At(job.Path, undo)} --recursive";
+        : $"permission restore {At(job.Path, undo)}{Only(job.UndoOnly)} --recursive";
+
+    public static string Only(IReadOnlyList<string>? names) => names is null ? "" : $" --only {ShellWord.Quote(string.Join(',', names))}";
 
     private static string At(string path, DateTimeOffset time) =>
         $"{ShellWord.Quote(path)} --at {PointInTimeText.Format(time.ToUnixTimeSeconds())}";

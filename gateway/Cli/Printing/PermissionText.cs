@@ -35,13 +35,14 @@ internal static class PermissionText
     public static IEnumerable<string> Describe(Invocation run, string volume, PermissionJobReport job)
     {
         if (job.Problem is not null) yield return $"Stopped: {job.Problem}.";
-        if (job.Recursive) yield return Text($"Changed {job.Changed:N0} of {job.Done:N0} files and directories.");
+        if (job.Recursive)
+            yield return Text($"Changed {job.Changed:N0} of {(job.Problem is null ? job.Done : job.Total):N0} files and directories.");
         foreach (var kept in job.KeptPaths) yield return $"  kept {kept.Path}: {Explain(kept.Reason)}";
         if (job.Kept > job.KeptPaths.Count) yield return Text($"  and {job.Kept - job.KeptPaths.Count:N0} more");
         if (job.Undo is not { } undo || job.Changed == 0) yield break;
 
-        var options = (job.Recursive ? " --recursive" : "") + (volume == GatewayOptions.FirstVolume ? "" : $" --volume {volume}");
-        if (job.UndoOnly is { } names) options = $" --only {ShellWord.Quote(string.Join(',', names))}{options}";
+        var options = JobText.Only(job.UndoOnly) + (job.Recursive ? " --recursive" : "")
+            + (volume == GatewayOptions.FirstVolume ? "" : $" --volume {volume}");
         var at = PointInTimeText.Format(undo.ToUnixTimeSeconds());
         yield return $"Undo: {run.FormatCommand($"permission restore {ShellWord.Quote(job.Path)} --at {at}{options}")}";
         if (job.UndoOnly is null) yield return "That also undoes all later changes of permissions there.";

@@ -43,6 +43,9 @@ internal sealed record PermissionJob(InodeId Top, string Path)
 
     public uint? Owner { get; init; }
 
+    /// <summary>Those whose entries an undo restores. Null if it must restore everything.</summary>
+    public Trustee[]? UndoOnly => !Replaces && Owner is null && Grants.Count > 0 ? [.. Grants.Select(one => one.Trustee)] : null;
+
     /// <summary>Root gets the top, whose owner would otherwise stay above its list after leaving a group.</summary>
     public bool TakesTop { get; init; }
 

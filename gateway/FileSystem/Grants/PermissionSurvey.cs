@@ -14,11 +14,12 @@ internal sealed class PermissionSurvey(TreeServices tree, PermissionJob job, Fun
     /// <summary>Most files of a tree have one of a few lists, which are judged once.</summary>
     private const int ListsMax = 4096;
 
-    /// <summary>The own lists below the top, which a replacement removes. What is in them does not count.</summary>
-    public Findings<ListOrigin> FindOwnLists()
+    /// <summary>The own lists below the top, which the job removes. What is in them does not count.</summary>
+    /// <param name="counts">Decides for each inode that has one. Null counts all.</param>
+    public Findings<ListOrigin> FindOwnLists(Func<ulong, InodePermissions, bool>? counts)
     {
         var judge = new OwnLists(job, tree.Sids);
-        return Search<ListOrigin>((permissions, _) => judge.Has(permissions) ? permissions.Origin : null);
+        return Search<ListOrigin>((permissions, _) => judge.Has(permissions) ? permissions.Origin : null, counts);
     }
 
     /// <summary>What gives somebody more than the top does, and the first of them. What is in it does not count.</summary>
@@ -39,7 +40,7 @@ internal sealed class PermissionSurvey(TreeServices tree, PermissionJob job, Fun
         });
     }
 
-    private Findings<T> Search<T>(Func<InodePermissions, bool, T?> judge)
+    private Findings<T> Search<T>(Func<InodePermissions, bool, T?> judge, Func<ulong, InodePermissions, bool>? counts = null)
         where T : struct
     {
         var (first, count, judged) = (new List<(string, T)>(), 0L, new Dictionary<(InodePermissions, bool), T?>());
@@ -51,7 +52,7 @@ internal sealed class PermissionSurvey(TreeServices tree, PermissionJob job, Fun
 
             if (judged.Count == ListsMax) judged.Clear();
             if (!judged.TryGetValue(key, out var verdict)) judged[key] = verdict = judge(key.Permissions, key.IsDirectory);
-            if (verdict is not { } found) continue;
+            if (verdict is not { } found || counts?.Invoke(number, key.Permissions) == false) continue;
 
             last = number;
             if (count++ < PathsMax) first.Add((tree.Paths.TextOf(number), found));

@@ -1,3 +1,5 @@
+using Gateway.FileSystem.Security;
+
 namespace Gateway.FileSystem.Jobs;
 
 /// <summary>What the volume keeps about a job, also after its end (ADR 60). The names of the properties are stored.</summary>
@@ -22,6 +24,9 @@ internal sealed record JobRecord(JobKind Kind, long Key, string Path)
 
     /// <summary>History shows the state before the job at this second; 0 if it cannot be undone.</summary>
     public long Undo { get; init; }
+
+    /// <summary>Of a change of permissions: those whose entries the undo restores. Null for all.</summary>
+    public Trustee[]? UndoOnly { get; init; }
 
     /// <summary>Bytes for a verification, and else names.</summary>
     public long Done { get; init; }

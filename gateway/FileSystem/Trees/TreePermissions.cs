@@ -127,7 +127,7 @@ internal sealed class TreePermissions : IAsyncDisposable
     }
 
     private sealed class Work(TreePermissions owner, PermissionJob job, TaskCompletionSource<PermissionRun>? begun = null)
-        : Job(new JobRecord(JobKind.Permissions, job.Id, job.Path) { Undo = job.Undo })
+        : Job(new JobRecord(JobKind.Permissions, job.Id, job.Path) { Undo = job.Undo, UndoOnly = job.UndoOnly })
     {
         private PermissionRun? _run;
 

@@ -29,6 +29,35 @@ public sealed class JobCommandsTests : OfficeFixture
     }
 
     [Test]
+    public async Task The_undo_of_an_earlier_job_leaves_closed_what_was_closed_since()
+    {
+        await RunAsync("share add Later --write sales");
+        await PutAsync("/Later/pay");
+        await RunAsync("permission set /Later --read carl --recursive");
+        var id = await FindNewestAsync();
+        await RunAsync("permission set /Later/pay --write ann --replace");
+
+        await RunAsync(Regex.Match(await RunAsync($"job show {id}"), "Undo: nasgate (.*?) --(data|http-port)").Groups[1].Value);
+
+        Assert.That(Try("Later", "pay"), Is.EqualTo("ann write, bob none, carl none, dora none"));
+    }
+
+    [Test]
+    public async Task A_restore_of_all_permissions_first_names_what_it_opens()
+    {
+        await RunAsync("share add Back --write sales");
+        await PutAsync("/Back/always", "/Back/since", "/Back/never");
+        await RunAsync("permission set /Back/always --write ann --replace");
+        await RunAsync("snapshot add back");
+        await PutAsync("/Back/new/");
+        foreach (var name in new[] { "since", "new" }) await RunAsync($"permission set /Back/{name} --write ann --replace");
+
+        await RunAsync("permission restore /Back --at back --recursive");
+
+        Assert.That(Regex.Matches(Errors, @"/Back/\w+").Select(path => path.Value), Is.EquivalentTo(["/Back/since", "/Back/new"]));
+    }
+
+    [Test]
     public async Task A_verification_keeps_its_result_and_cannot_be_cancelled_afterwards()
     {
         await RunAsync("verify");

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Gateway.Administration.Api.Files;
+using Gateway.Administration.Operations.Grants;
 using Gateway.Cluster.Reports;
 using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Restores;
@@ -66,7 +67,8 @@ internal static class JobRoutes
         return new JobReport(
             job.Id, job.Kind, job.Path.Length == 0 ? "/" : mask.Apply(call["volume"], job.Path), job.State, job.Began, job.Ended, job.Done,
             job.Total, job.EstimateSecondsLeft(), job.Problem, job.Undo == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(job.Undo), restore,
-            VerifyJob.ReportOf(job) is { } report ? mask.Apply(report) : null);
+            VerifyJob.ReportOf(job) is { } report ? mask.Apply(report) : null,
+            job.UndoOnly?.Select(Trustees.Recall(call.Gateway).NameOf).ToList());
     }
 }
 
@@ -85,9 +87,11 @@ internal sealed record JobList(IReadOnlyList<JobReport> Items);
 /// <param name="Undo">The history shows the state before the job at this time.</param>
 /// <param name="Restore">Only for a restore.</param>
 /// <param name="Verify">The result of a verification, with its first differences.</param>
+/// <param name="UndoOnly">The users and groups whose entries the undo restores. Null for everything.</param>
 internal sealed record JobReport(
     long Id, JobKind Kind, string Path, JobState State, DateTimeOffset Began, DateTimeOffset? Ended, long Done, long Total,
-    long? SecondsLeft, string? Problem, DateTimeOffset? Undo, RestoreJobReport? Restore, VerifyReport? Verify)
+    long? SecondsLeft, string? Problem, DateTimeOffset? Undo, RestoreJobReport? Restore, VerifyReport? Verify,
+    IReadOnlyList<string>? UndoOnly)
 {
     public bool IsActive() => State is JobState.Running or JobState.Cancelling;
 }

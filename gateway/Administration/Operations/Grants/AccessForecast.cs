@@ -1,5 +1,7 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Grants;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
@@ -22,10 +24,19 @@ internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees 
             Shifts = [.. ListShifts(before.ToList(tree.Sids), after.ToList(tree.Sids))],
             Warnings = [.. ListIneffective(), .. liftsLimit ? [$"what is in {job.Path} can then give more than its list"] : (string[])[]],
         };
-        if (!job.Replaces || !job.IsRecursive) return preview;
+        if (!job.IsRecursive || job is not ({ Replaces: true } or { Source: not null, Grants: [] })) return preview;
 
-        var own = new PermissionSurvey(tree, surveyed, goesOn, cancellation).FindOwnLists();
+        var lists = new ListComparison(users);
+        var own = new PermissionSurvey(tree, surveyed, goesOn, cancellation).FindOwnLists(job.Replaces ? null : OpensAgain);
         return preview with { OwnLists = [.. own.First.Select(one => one.Path)], OwnListCount = own.Count, IsComplete = own.IsComplete };
+
+        // What did not exist then inherits again, unless its mode is private.
+        bool OpensAgain(ulong number, InodePermissions now)
+        {
+            using var then = HistoricalRows.Open(tree.Store, new PointInTime(0, job.Source!.Value), out _);
+            var restored = InodePermissions.Find(then, number) ?? (RevertMutation.HasPrivateMode(now) ? now : after);
+            return lists.Compare(now.ToList(tree.Sids), restored.ToList(tree.Sids)).Any(shift => shift.To > shift.From);
+        }
     }
 
     private IEnumerable<AccessShift> ListShifts(GrantList before, GrantList after)

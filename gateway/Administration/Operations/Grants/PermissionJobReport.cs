@@ -35,8 +35,7 @@ internal sealed record PermissionJobReport(
         return new PermissionJobReport(
             job.Id, job.Path, job.IsRecursive, state, progress.Done, progress.Total, progress.Changed, progress.Kept, progress.KeptPaths,
             job.Undo == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(job.Undo),
-            job is { Replaces: false, Owner: null, Grants.Count: > 0 } ? [.. job.Grants.Select(one => trustees.NameOf(one.Trustee))] : null,
-            problem);
+            job.UndoOnly?.Select(trustees.NameOf).ToList(), problem);
     }
 }
 
