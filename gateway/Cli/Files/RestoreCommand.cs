@@ -28,13 +28,14 @@ internal sealed class RestoreCommand(Verbs verbs)
     };
 
     private readonly Option<bool> _dryRun = Verbs.Option<bool>("--dry-run", "show what would change, and change nothing");
+    private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask if the restore gives somebody more access");
 
     private readonly Option<bool> _keep =
         Verbs.Option<bool>("--keep-permissions", "bring back only names and content, as a restore by a user or an operator always does");
 
     public Command Restore() => verbs.Make(
         "restore", "Restore a file, a directory or a volume to a point in time",
-        [_path, _at, _to, _keep, _dryRun, verbs.Volume, verbs.Json], RunAsync);
+        [_path, _at, _to, _keep, _dryRun, _yes, verbs.Volume, verbs.Json], RunAsync);
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 
@@ -108,6 +109,12 @@ internal sealed class RestoreCommand(Verbs verbs)
     private async Task RunAsync(Invocation run)
     {
         var restore = new Restore(run.Get(_path), await HistoryPoint.ForApiAsync(run, run.Get(_at)!), run.Get(_to), run.Get(_keep));
+        if (restore is { To: null, KeepPermissions: false } && AccessConsent.MayAsk(run, run.Get(_yes) || run.Get(_dryRun))
+            && await run.AskAsync<RestoreDifference>($"POST volumes/{run.Volume}/restore/preview", restore) is { Gainers: [_, ..] } found)
+        {
+            AccessConsent.Tell([.. Summarize(found, "Files and directories"), "--keep-permissions restores only the content."], asks: true);
+        }
+
         await (run.Get(_dryRun) ? PreviewAsync(run, restore) : RestoreAsync(run, restore));
     }
 }

@@ -264,7 +264,7 @@ internal sealed class TreeRestore : IAsyncDisposable
             if (_run is null || outcome == FileStatus.Unavailable) return;
 
             if (outcome != FileStatus.Ok) await owner.Tree.Mutations.EndAllUnnamedAsync();
-            if (IsResumed) owner._resumed = Result;
+            if (IsResumed) owner._resumed = Result with { Replaces = RestoreSummary.Of(Record).Replaces };
         }
     }
 }

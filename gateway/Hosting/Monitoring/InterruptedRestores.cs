@@ -8,18 +8,19 @@ internal static class InterruptedRestores
 {
     /// <summary>The event text for the outcome of a resumed restore.</summary>
     public static string DescribeResumed(string volume, RestoreResult done) => done.Status == FileStatus.Ok
-        ? $"The interrupted restore of {done.Path} in {volume} is complete. To undo it, restore at {Format(done.Undo)}"
+        ? $"The interrupted restore of {done.Path} in {volume} is complete. {AdviseUndo(done)}"
         : $"In {volume}, {DescribeEnd(done)}";
-
-    private static string Format(long second) => Settings.PointInTimeText.Format(second);
 
     public static string DescribeEnd(RestoreResult done) => $"the restore of {done.Path} " + done.Status switch
     {
         FileStatus.Unavailable => "was interrupted. It resumes when the volume is served again; see nasgate job list",
-        FileStatus.Cancelled => "was cancelled partway. To finish it, run it again",
+        FileStatus.Cancelled => $"was cancelled partway. To finish it, {(done.Replaces ? "" : "undo it and ")}run it again",
         FileStatus.SharingViolation => $"stopped partway, because {done.Changes.Refused} is in use",
         FileStatus.NoSpace => "stopped partway, because the nodes are full. Free some space and run it again",
         FileStatus.AccessDenied => $"stopped partway, because you may no longer change {done.Changes.Refused}",
         _ => "stopped partway, because that time is no longer kept",
-    } + $". To undo it, restore at {Format(done.Undo)}";
+    } + $". {AdviseUndo(done)}";
+
+    private static string AdviseUndo(RestoreResult done) =>
+        $"To undo it, {(done.Replaces ? $"restore at {Settings.PointInTimeText.Format(done.Undo)}" : "remove that path")}";
 }

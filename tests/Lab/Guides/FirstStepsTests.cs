@@ -27,6 +27,20 @@ public sealed class FirstStepsTests
     public void Remove() => _site.Dispose();
 
     [Test]
+    public async Task ARestoreAsksBeforeItOpensAFolder()
+    {
+        const string Restore = "nasgate restore /hr --at open";
+        await _server.StartAsync("nasgate up", "nasgate: ready");
+        await _server.RunAsync("nasgate file mkdir /hr; nasgate snapshot add open; nasgate permission set /hr --write nas --replace");
+
+        Assert.That(await _server.FailAsync(OnTerminal(Restore, "n")), Does.Contain("More access for").And.Contain(Question));
+        Assert.That(await _server.RunAsync("nasgate permission show /hr"), Does.Not.Contain("everyone"));
+        await _server.RunAsync(OnTerminal(Restore, "y"));
+        Assert.That(await _server.RunAsync("nasgate permission show /hr"), Does.Contain("everyone"));
+        Assert.That(await _server.RunAsync(OnTerminal(Restore, "n")), Does.Not.Contain(Question));
+    }
+
+    [Test]
     public async Task TheHintOfUpAdmitsNoComputerAndANamedOneIsNotRoot()
     {
         await _server.StartAsync("nasgate up", "Open the console");
