@@ -20,6 +20,7 @@ internal static class UsageMistake
         ["mount"] = "volume mounts",
         ["log"] = "event list",
         ["logs"] = "event list",
+        ["job status"] = "job list",
     };
 
     /// <summary>For the nouns that have no <c>set</c>.</summary>
@@ -90,13 +91,16 @@ internal static class UsageMistake
 
         var missing = command.Arguments.FirstOrDefault(
             argument => argument.Arity.MinimumNumberOfValues > 0 && parse.GetResult(argument) is null or { Tokens.Count: 0 });
-        if (missing is null) return MissingValue(parse) ?? WrongValue(error) ?? error.Message;
+        if (missing is null) return MissingValue(parse) ?? WrongValue(error) ?? error.Message + ExampleOf(path, "");
 
         // With several arguments, the parser cannot know which one was left out.
         var needed = command.Arguments.Where(argument => argument.Arity.MinimumNumberOfValues > 0);
         return $"'{command.Name}' needs {string.Join("; and ", needed.Select(argument => $"{argument.Name}: {argument.Description}"))}"
-            + (Examples.Of(path) is [var example, ..] ? $". Example: nasgate {example.Arguments}" : "");
+            + ExampleOf(path, ".");
     }
+
+    private static string ExampleOf(string path, string lead) =>
+        Examples.Of(path) is [var example, ..] ? $"{lead} Example: nasgate {example.Arguments}" : "";
 
     /// <summary>The parser takes the next option as the value, and then complains about the value of that one.</summary>
     /// <param name="isOfList">Only lists of names count. Another value, such as a comment, may look like an option.</param>
@@ -140,6 +144,8 @@ internal static class UsageMistake
     private static string? FindAdvice(string noun, string word) => (noun, word) switch
     {
         ("" or "file" or "history" or "snapshot", "versions") or ("file", "version" or "history" or "log") => EarlierVersions,
+        ("job", "watch" or "wait" or "follow") => "use 'job show ID --wait'",
+        ("machine", "add" or "join" or "replace") => "'invite' adds a machine; to replace one, use 'machine remove' afterwards",
         ("history", _) when word.AsSpan().ContainsAny('/', '.') => EarlierVersions,
         _ => Synonyms.MeansSet(word) ? Changing.GetValueOrDefault(noun) : null,
     };

@@ -9,7 +9,7 @@ internal sealed class StatusCommands(Verbs verbs)
 {
     private readonly Argument<string?> _path = new("PATH")
     {
-        Description = "file or directory, as /VOLUME/PATH; everything if omitted",
+        Description = "file or directory, as /PATH or /VOLUME/PATH; everything if omitted",
         Arity = ArgumentArity.ZeroOrOne,
     };
 

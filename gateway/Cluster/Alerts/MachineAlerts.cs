@@ -93,6 +93,6 @@ internal static class MachineAlerts
             : survey.IsExpired(machine) ? MachineProblem.Of(survey, machine)
             : machine.Maintenance ? $"{machine.Name} is in maintenance."
             : !survey.Etcd.HasQuorum ? $"{verb} {machine.Name}. {ToleranceAdvice.Recover}"
-            : $"{verb} {machine.Name}, or remove it: nasgate machine remove {machine.Name}");
+            : $"{verb} {machine.Name}. Or replace it: let another machine join, then run nasgate machine remove {machine.Name}");
     }
 }

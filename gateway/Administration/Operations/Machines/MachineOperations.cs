@@ -104,7 +104,9 @@ internal sealed class MachineOperations(IControlPlane control, KnownMachines mac
         var view = await MachineView.ReadAsync(control, cancellation);
         return view.Machines.Count == 0
             ? throw OperationException.Conflict("no machine has joined this one", "machines are added with nasgate invite")
-            : view.Find(name) ?? throw OperationException.NotFound("machine", name);
+            : view.Find(name) ?? throw (view.MachineOf(name) is { } host
+                ? new OperationException(ErrorCode.NotFound, $"'{name}' is not a machine, but a node on {host.Name}")
+                : OperationException.NotFound("machine", name));
     }
 
     private Task<T> CheckAsync<T>(Func<Task<GatewayReports>> gather, Func<MachineSurvey, T> check, CancellationToken cancellation)

@@ -19,7 +19,7 @@ internal sealed class ToleranceAdvice(MachineSurvey survey, ClusterFacts facts)
         if (_machines.Find(machine => machine.State == MachineState.Leaving) is { } leaving) return $"{leaving.Name} is being removed.";
 
         List<string> offline = [.. _machines.Where(one => !survey.IsExpired(one)).Select(one => one.Name).Except(facts.Machines)];
-        if (offline.Count > 0) return $"Start {MachineTolerance.List(offline, "and")} again.";
+        if (offline.Count > 0) return $"Start {MachineTolerance.List(offline, "and")} again.{AdviseReplacement(offline)}";
         if (_machines.Select(machine => MachineProblem.Of(survey, machine)).FirstOrDefault(one => one is not null) is { } problem)
             return problem;
 
@@ -28,6 +28,11 @@ internal sealed class ToleranceAdvice(MachineSurvey survey, ClusterFacts facts)
         if (_machines.Count(machine => !machine.Witness) < dataMachinesMin) return "Add a machine that is not a witness.";
         return _machines.Count == 2 ? "Add a third; a small one will do." : null;
     }
+
+    // A removal needs a majority. With a spare machine first, the cluster does not shrink to two.
+    private string AdviseReplacement(List<string> offline) =>
+        offline is not [var name] || _machines.Count < 3 || !survey.Etcd.HasQuorum || survey.View.Find(name)!.Maintenance ? ""
+        : $" If it is dead, {(_machines.Count == 3 ? "add a machine with nasgate invite, then " : "")}run nasgate machine remove {name}.";
 
     private string? AdviseOn(Stop? stop)
     {
@@ -86,6 +91,6 @@ internal sealed class ToleranceAdvice(MachineSurvey survey, ClusterFacts facts)
     private bool HasTooFewVoters => facts.Etcd!.Working.Count < 3;
 
     private string AdviseOnEtcd() => survey.Etcd.IsFull ? "See nasgate alert list."
-        : HasTooFewVoters ? "etcd does not have three working voters yet."
+        : HasTooFewVoters ? "etcd does not have three working voters yet; that may take a minute."
         : "See nasgate status.";
 }

@@ -18,12 +18,12 @@ public sealed class MachineListingTests
     [TestCase("a1 b c", "n1 b c", "a b c", "3 machines: tolerates 1 failure.")]
     [TestCase("a1 b w", "n1 b w", "a b w", "3 machines: tolerates 1 failure.")]
     [TestCase("a1 b c d!", "n1 b c", "a b c", "4 machines, d offline: tolerates 1 failure.")]
-    [TestCase("a1 b c d!", "n1 b c", "a b d", "4 machines, d offline: the loss of a or b stops the drive. Start d again.")]
-    [TestCase("a1 b c", "n1 b c", "a", "3 machines: the loss of a stops the drive. etcd does not have three working voters yet.")]
+    [TestCase("a1 b c d!", "n1 b c", "a b d", "4 machines, d offline: the loss of a or b stops the drive. Start d again. If it is dead, run nasgate machine remove d.")]
+    [TestCase("a1 b c", "n1 b c", "a", "3 machines: the loss of a stops the drive. etcd does not have three working voters yet; that may take a minute.")]
     [TestCase("a2 b c", "n1 n2 b", "a b c", "3 machines: the loss of a stops the drive. Volume files is being copied.")]
     [TestCase("a2 b c~", "n1 n2 b", "a b c", "3 machines: the loss of a stops the drive. Volume files gets a copy on c after its maintenance.")]
-    [TestCase("a1 b c!", "n1 b c", "a b c", "3 machines, c offline: the loss of a or b stops the drive. Start c again.")]
-    [TestCase("a1 b c", "n1 b c!", "a b c", "3 machines, c offline: the loss of a or b stops the drive. Start c again.")]
+    [TestCase("a1 b c!", "n1 b c", "a b c", "3 machines, c offline: the loss of a or b stops the drive. Start c again. If it is dead, add a machine with nasgate invite, then run nasgate machine remove c.")]
+    [TestCase("a1 b c", "n1 b c!", "a b c", "3 machines, c offline: the loss of a or b stops the drive. Start c again. If it is dead, add a machine with nasgate invite, then run nasgate machine remove c.")]
     [TestCase("a1 b!", "n1 b", "a", "2 machines, b offline: the drive is stopped. Start b again.")]
     [TestCase("a1 b! c!", "n1 b c", "a b c", "3 machines, b and c offline: the drive is stopped. Start b and c again.")]
     [TestCase("a1 b c d! e!", "n1 b c", "a d e", "5 machines, d and e offline: etcd has no majority, so no volume can fail over. Start d and e again.")]
@@ -152,7 +152,7 @@ public sealed class MachineListingTests
         Assert.That((list.Machines[2].IsUp, list.Machines[2].Problem), Is.EqualTo((true, "On w, the disk /data hangs.")));
     }
 
-    [TestCase(-1, "Start w again.")]
+    [TestCase(-1, "Start w again. If it is dead, add a machine with nasgate invite, then run nasgate machine remove w.")]
     [TestCase(1, "The certificates of w expired while it was off: run nasgate machine remove w, and let it join again.")]
     public void A_witness_with_expired_certificates_must_join_again(int days, string advice)
     {
@@ -209,7 +209,7 @@ public sealed class MachineListingTests
             MachineAlerts.Restate(found, survey).Select(alert => $"{alert.Id}: {alert.Summary}. {alert.Advice}"),
             Is.EqualTo(new[]
             {
-                "Unreachable:c: Machine c is offline. The cluster cannot tolerate another failure. Start c, or remove it: nasgate machine remove c",
+                "Unreachable:c: Machine c is offline. The cluster cannot tolerate another failure. Start c. Or replace it: let another machine join, then run nasgate machine remove c",
             }));
     }
 
@@ -219,7 +219,7 @@ public sealed class MachineListingTests
         var survey = new SketchedCluster("a1 b c", "n1 b c!", "a b c").Survey();
         var alert = MachineAlerts.Restate(new StatusAlerts().Find(survey.Reports[0], default), survey).Single();
         Assert.That(alert.Id, Is.EqualTo("NodeAway:files/c"));
-        Assert.That(alert.Advice, Does.EndWith("Check machine c, or remove it: nasgate machine remove c"));
+        Assert.That(alert.Advice, Does.EndWith("Check machine c. Or replace it: let another machine join, then run nasgate machine remove c"));
     }
 
     private static SketchedCluster With(string machines, string name, Func<NodeReport, NodeReport> change) =>
