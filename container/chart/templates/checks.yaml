@@ -62,3 +62,25 @@
 {{- fail (printf "the release has its own etcd with %v members, which cannot be changed" .spec.replicas) }}
 {{- end }}
 {{- end }}
+
+{{- /* Pods would wait for these forever. Offline, no lookup has items. A parent chart may bring them itself. */}}
+{{- if and .Chart.IsRoot (hasKey (lookup "v1" "Service" $space "") "items") }}
+{{- $secrets := dict "existingSecret" .Values.existingSecret "console.tlsSecret" .Values.console.tlsSecret "etcd.tlsSecret" .Values.etcd.tlsSecret }}
+{{- range $value, $secret := $secrets }}
+{{- if and $secret (not (lookup "v1" "Secret" $space $secret)) }}
+{{- fail (printf "%s: the namespace %s has no Secret %s. Create it first" $value $space $secret) }}
+{{- end }}
+{{- end }}
+
+{{- /* Without the driver, the installer may lack the right to read classes. Static volumes can name a class that has no object. */}}
+{{- range $part, $isUsed := dict "node" true "witness" .Values.witness.enabled "etcd" (not .Values.etcd.endpoints) }}
+{{- $class := (get $.Values $part).storageClass }}
+{{- if and $isUsed $class $.Values.csi.enabled (not (lookup "storage.k8s.io/v1" "StorageClass" "" $class)) }}
+{{- $static := list }}
+{{- range (lookup "v1" "PersistentVolume" "" "").items }}{{ $static = append $static .spec.storageClassName }}{{ end }}
+{{- if not (has $class $static) }}
+{{- fail (printf "%s.storageClass: there is no StorageClass %s. See kubectl get storageclass" $part $class) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}

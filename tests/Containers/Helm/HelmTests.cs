@@ -49,6 +49,8 @@ public sealed class HelmTests
     {
         _cluster.Kubectl("create namespace nasgate");
         _cluster.Kubectl("label namespace nasgate pod-security.kubernetes.io/enforce=restricted");
+        Assert.That(_release.TryHelm("install", "image.tag=1,node.storageClass=lokal").Output, Does.Contain("no StorageClass lokal"));
+        Assert.That(_release.TryHelm("install", "image.tag=1,console.tlsSecret=web").Output, Does.Contain("no Secret web"));
         _release.Helm("install", "image.tag=1");
         _data = await _sidecars.ClaimAsync("data", Size);
 
