@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Gateway.Lab.Guides;
 
 /// <summary>The joined machines a, b and c of the manual, with one file. A test must use every block of the pages that it opens.</summary>
@@ -44,10 +46,15 @@ public abstract class OperateFixture
     protected async Task JoinAsync(char machine)
     {
         await InstallAsync(machine);
-        var join = (await TypeAsync('a', "nasgate invite")).Split('\n').Single(line => line.Contains("nasgate join", StringComparison.Ordinal));
-        await TypeAsync(machine, $"{join} --no-start\nsystemctl enable --now nasgate");
+        await TypeAsync(machine, $"{await InviteAsync()} --no-start\nsystemctl enable --now nasgate");
         await _machines[machine].AwaitLineAsync("nasgate", "nasgate: ready");
     }
+
+    /// <summary>Returns the command that joins.</summary>
+    protected async Task<string> InviteAsync() => Regex.Match(await TypeAsync('a', "nasgate invite"), "nasgate join .*").Value;
+
+    /// <summary>A computer with its own kernel, at 10.0.0.9.</summary>
+    private protected Task<GuideComputer> AddGuestAsync() => _site.AddClientAsync(9);
 
     protected void PowerOff(char machine) => _site.PowerOff(HostOf(machine));
 
