@@ -42,7 +42,7 @@ const forms: Remedy[] = [
   ["domain rotate", "Rotate keys", () => rotate],
   ["domain keytab import", "Import keytab", () => importKeytab],
   ["share remove NAME ends", "Remove share NAME", ({ name }) => removeShare(name)],
-  ["share enforce", "Enforce the list", ({ volume, share }) => enforce(volume.name, share)],
+  ["share enforce", "Enforce the ACL", ({ volume, share }) => enforce(volume.name, share)],
 ];
 
 /** Where the other commands are. Those that must run on a machine, such as `recover` and `extract`, are on no page. */

@@ -22,7 +22,7 @@ internal static class Examples
         ("join 10.0.0.1 TOKEN --name c", "Install the dead machine c again, at its old address"),
         ("machine list", "Show the machines, and how many may fail"),
         ("machine maintenance b on", "Prepare a machine for a reboot"),
-        ("machine remove c", "Remove a machine for good"),
+        ("machine remove c", "Remove a machine permanently"),
         ("file mkdir /Sales/Pay", "Make a folder"),
         ("file find offer --in /Sales", "Search by name"),
         ("file usage /", "Show what takes the space"),

@@ -5,7 +5,7 @@ using Gateway.Replication.Wire;
 namespace Gateway.Replication.Nodes;
 
 /// <summary>
-/// Takes the place of a node whose device has failed for good (quorum-protocol.md §9.4). Uses no disk, accepts and promises nothing,
+/// Takes the place of a node whose device has failed permanently (quorum-protocol.md §9.4). Uses no disk, accepts and promises nothing,
 /// and reports the failure to every caller.
 /// </summary>
 /// <remarks>Any thread; stateless.</remarks>

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Replication.Nodes;
 
 /// <summary>
-/// A node's copy of one volume for as long as the node lives. A copy whose disk failed has ended for good; here it may be
+/// A node's copy of one volume for as long as the node lives. A copy whose disk failed has ended permanently; here it may be
 /// opened again, suspect, as by a restarted daemon. After the second failure within a day nothing is opened, and a <see
 /// cref="FailedNode"/> reports that to every request.
 /// </summary>

@@ -63,7 +63,7 @@ internal static class NodeStandingView
         return progress.Full || peer.Condition is { Full: true } ? "full" : "up";
     }
 
-    // Its empty journal is in limbo for good, which says nothing about its trays.
+    // Its empty journal is in limbo permanently, which says nothing about its trays.
     private static string StateOfNonVoter(NodePeer peer) => peer.IsOverdue ? "silent" : peer.Condition switch
     {
         { Outcome: NodeOutcome.UnknownVolume } => "limbo",

@@ -40,7 +40,7 @@ internal sealed class SliceCommitLoop(
             if (!catalog.Discard(id)) continue;
             _mayHaveDead = true;
 
-            // A record that cannot be kept is not lost for good: the owner's inventory finds the slice after a restart.
+            // A record that cannot be kept is not permanently lost: the owner's inventory finds the slice after a restart.
             lock (_gate)
             {
                 if (_pendingDiscards.Count < PendingDiscardsMax) _pendingDiscards.Add(id);

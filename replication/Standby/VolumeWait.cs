@@ -24,7 +24,7 @@ internal static class VolumeWait
             : $"{node} is unreachable ({peers.Find(node)?.Problem ?? "not tried yet"})");
         var advice = record.IsHeldByMajorities(node => !emptied.Contains(node))
             ? ""
-            : "; if the copies are gone for good, see nasgate recover";
+            : "; if the copies are permanently lost, see nasgate recover";
         return $"{wanted}: {string.Join("; ", reasons)}{advice}";
     }
 }

@@ -28,7 +28,7 @@ public sealed class BufferPoolTests
         }
     }
 
-    /// <summary>Small ones that filled the pool once would otherwise keep large ones out for good.</summary>
+    /// <summary>Small ones that filled the pool once would otherwise keep large ones out permanently.</summary>
     [Test]
     public void A_size_that_nobody_asks_for_makes_room_for_the_one_in_use()
     {

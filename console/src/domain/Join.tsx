@@ -44,7 +44,7 @@ function letWrite({ name: volume, history }: Api["VolumeReport"], group: string)
   const requestOf = (withoutUndo: string) => ({ write: [group], recursive: true, withoutUndo: !!withoutUndo });
   return action({
     title: `Let ${group} write in ${volume}`,
-    intro: "Other shares, and folders that have their own list, stay as they are.",
+    intro: "Other shares, and folders that have their own ACL, stay as they are.",
     verb: "Save",
     fields: { withoutUndo: withoutUndoField(!!history) },
     command: ({ withoutUndo }) => command("permission set", ["/"], { write: group, recursive: true, yes: !!withoutUndo, volume }),

@@ -106,7 +106,7 @@ export function move(volume: string, chosen: Chosen[], destination: string) {
   const { run, details } = batchOf(chosen);
   return action({
     title: `Move ${subjectOf(chosen)}`,
-    intro: "What follows its folder gets the list of the new one. What has its own list keeps it.",
+    intro: "What follows its folder gets the ACL of the new one. What has its own ACL keeps it.",
     details: withWarning(volume, chosen, details),
     verb: "Move",
     fields: { folder: folderField(volume, { label: "Destination folder", value: destination }) },

@@ -81,7 +81,7 @@ async function sendPiece(target: string, piece: Blob, signal: AbortSignal, progr
   throw new Refusal(request.status === 200 ? 0 : request.status, request.response);
 }
 
-/** Sends a file in pieces. After a break, it asks the gateway where to go on. */
+/** Sends a file in pieces. After a break, it asks the gateway where to resume. */
 export async function sendFile(one: Upload, file: File, signal: AbortSignal, changed: () => void) {
   let [state, pieceBytes] = [undefined as State | undefined, pieceBytesMin];
   function note(change: Partial<Upload>) {

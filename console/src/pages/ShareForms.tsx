@@ -144,7 +144,7 @@ export const addShare = (cluster: Cluster) =>
       quota: { ...quotaField(), shown: ({ backups }) => !!backups },
       comment: { label: "Comment", optional: true },
       withoutUndo: { ...withoutUndoField(false), shown: ({ volume, directory }) => !!directory && !keepsHistory(cluster, volume) },
-      ...advancedFields(cluster, "Empty for a new folder. People replace the permissions of an existing one. / is the whole volume."),
+      ...advancedFields(cluster, "Empty for a new folder. Those named replace the permissions of an existing one. / is the whole volume."),
     },
     command: ({ name, people, guests, backups, quota, comment, volume, directory, withoutUndo, ...rest }) =>
       command("share add", [name], {

@@ -5,7 +5,7 @@ import { Job } from "./Job";
 
 const Losses = ({ of: { wider, widerCount, isComplete, warnings } }: { of: Api["UnenforcedShare"] }) => (
   <div class={`note ${widerCount + warnings.length > 0 || !isComplete ? "warning" : "calm"}`}>
-    <p>{widerCount > 0 ? "These give more than the list now:" : "Nothing was found that gives more than the list."}</p>
+    <p>{widerCount > 0 ? "These give more than the ACL now:" : "Nothing was found that gives more than the ACL."}</p>
     <ul class="changes">
       {wider.map(({ path, who }) => (
         <li>{plain(`${path}, to ${who}`)}</li>
@@ -19,12 +19,12 @@ const Losses = ({ of: { wider, widerCount, isComplete, warnings } }: { of: Api["
   </div>
 );
 
-/** The form that makes the list of a share a limit. It says first who loses access. */
+/** The form that makes the ACL of a share a limit. It says first who loses access. */
 export async function enforce(volume: string, share: string) {
   const { items } = await ask<Api["UnenforcedShares"]>(url`GET volumes/${volume}/unenforced?name=${share}`);
   return action({
-    title: `Enforce the list of ${share}`,
-    intro: "Nobody then gets more in the share than its list gives.",
+    title: `Enforce the ACL of ${share}`,
+    intro: "Nobody then gets more in the share than its ACL gives.",
     details: items.map((one) => <Losses of={one} />),
     verb: "Enforce",
     grave: true,

@@ -8,10 +8,10 @@ import { Failure, Name } from "../ui/parts";
 type Report = Api["PermissionJobReport"];
 
 const reasons = {
-  private: "has its own list, so nobody was added",
+  private: "has its own ACL, so nobody was added",
   share: "is another share",
   hardLink: "has a hard link elsewhere",
-  full: "has no room in its list",
+  full: "has no room in its ACL",
 };
 
 export const undo = (volume: string, { path, recursive, undoOnly: only }: Pick<Report, "path"> & Partial<Report>, at: string) =>
@@ -43,7 +43,7 @@ export function Job({ volume, begun }: { volume: string; begun: Report }) {
       {job.state === "running" && <progress aria-label="Progress" value={job.done} max={job.total || 1} />}
       <p role="status">
         {job.state === "running"
-          ? `${number(job.done)} of ${number(job.total)} done. The change goes on if you close this.`
+          ? `${number(job.done)} of ${number(job.total)} done. The change continues if you close this.`
           : `Changed the permissions of ${count(job.changed, "item")}.`}
       </p>
       {job.problem && <p class="note bad">{plain(job.problem)}</p>}

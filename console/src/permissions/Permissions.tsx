@@ -15,10 +15,10 @@ const words = { write: "read and write", read: "read only", none: "no access" };
 
 const originOf = ({ follows, limitedBy, path }: Report) =>
   [
-    follows === true && "It follows its parent folder. A change here gives it its own list.",
-    follows === false && "It has its own list.",
+    follows === true && "It follows its parent folder. A change here gives it its own ACL.",
+    follows === false && "It has its own ACL.",
     limitedBy &&
-      (limitedBy === path ? "Nobody gets more below it than this list gives." : `Nobody gets more than the list of ${limitedBy} gives.`),
+      (limitedBy === path ? "Nobody gets more below it than this ACL gives." : `Nobody gets more than the ACL of ${limitedBy} gives.`),
   ]
     .filter(Boolean)
     .join(" ");
@@ -33,7 +33,7 @@ const Facts = ({ of }: { of: Report }) => (
     </small>
     {of.windowsEntries && (
       <details>
-        <summary>This is the closest list to its Windows ACL</summary>
+        <summary>This is the closest POSIX ACL to its Windows ACL</summary>
         {of.windowsEntries.map((entry) => (
           <p>{plain(entry)}</p>
         ))}
@@ -44,7 +44,7 @@ const Facts = ({ of }: { of: Report }) => (
 
 /** Asked only where nothing could undo a change. */
 export const withoutUndoField = (keepsHistory: boolean) =>
-  ({ label: "Go on although this volume keeps no history to undo it", type: "checkbox", shown: () => !keepsHistory }) as const;
+  ({ label: "Continue although this volume keeps no history to undo it", type: "checkbox", shown: () => !keepsHistory }) as const;
 
 function edit(volume: string, report: Report, keepsHistory: boolean, isPerUser: boolean) {
   const { path } = report;
@@ -86,7 +86,7 @@ function edit(volume: string, report: Report, keepsHistory: boolean, isPerUser: 
       recursive: { label: "Also change everything inside", type: "checkbox", value: isTree, shown: (values) => isTree && isListed(values) },
       withoutUndo: withoutUndoField(keepsHistory || !isTree),
       owner: { label: "New owner", below: suggest("user"), optional: true, advanced: true, shown: isListed },
-      replace: { label: "Give everything exactly this list, also what has its own", type: "checkbox", advanced: true, shown: isListed },
+      replace: { label: "Give everything exactly this ACL, also what has its own", type: "checkbox", advanced: true, shown: isListed },
     },
     command: ({ people, inherit, recursive, owner, replace, withoutUndo }) =>
       command("permission set", [path], {

@@ -19,14 +19,14 @@ export async function previewAccess(operation: string, request: object) {
   return needsConsent ? (
     <div class="note warning" role="alert">
       {shares.map((share) => (
-        <p>This replaces the list of the share {plain(share)}.</p>
+        <p>This replaces the ACL of the share {plain(share)}.</p>
       ))}
       {shifts.map((shift) => (
         <p>{plain(`${shift.name} ${outcome(shift)}.`)}</p>
       ))}
       {ownListCount > 0 && (
         <>
-          <p>These lose their own list, and open to all who are on the new one:</p>
+          <p>These lose their own ACL, and open to all who are in the new one:</p>
           <ul class="changes">
             {ownLists.map((path) => (
               <li>
@@ -37,7 +37,7 @@ export async function previewAccess(operation: string, request: object) {
           </ul>
         </>
       )}
-      {!isComplete && <p>The folder is too large to search to its end, so there may be further own lists.</p>}
+      {!isComplete && <p>The folder is too large to search to its end, so there may be more such files.</p>}
     </div>
   ) : null;
 }

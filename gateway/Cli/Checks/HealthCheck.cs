@@ -67,7 +67,7 @@ internal static class HealthCheck
     private static IEnumerable<Finding> Describe(UnenforcedShare share) =>
     [
         new(
-            Verdict.Warning, "shares", $"the list of the share {share.Share} is not a limit for what is in it",
+            Verdict.Warning, "shares", $"the ACL of the share {share.Share} is not a limit for what is in it",
             $"nasgate share enforce {ShellWord.Quote(share.Share)}"),
         .. EnforceCommand.Describe(share).Select(line => new Finding(Verdict.Warning, "shares", line)),
     ];

@@ -18,7 +18,7 @@ internal sealed class DiskCommands(Verbs verbs)
 
     public Command Disk() => new("disk", "Manage the disks of this machine")
     {
-        verbs.Make("add", "Store content on a further disk, and spread the volume", [_path, verbs.Volume, _yes, verbs.Json], AddAsync),
+        verbs.Make("add", "Store content on another disk, and spread the volume", [_path, verbs.Volume, _yes, verbs.Json], AddAsync),
         verbs.Make("list", "List the disks of this machine", [verbs.Json], ListAsync),
         verbs.Make("show", "Show a disk of this machine", [_path, verbs.Json], ShowAsync),
         verbs.Make("remove", "Move the content off a disk, or rebuild it, and forget the disk", [_path, _yes, verbs.Json], RemoveAsync),
@@ -104,7 +104,7 @@ internal sealed class DiskCommands(Verbs verbs)
         var question = $"The other disks take over the content of {disk.Path}, and {node} is deleted.{risk}";
         if (!run.Get(_yes)) await LayoutCommands.ConfirmAsync(run, question, node);
 
-        await Console.Error.WriteLineAsync("The content is being moved. That goes on if you interrupt this; repeat the command to finish.");
+        await Console.Error.WriteLineAsync("The content is being moved. If you interrupt this, repeat the command later to finish.");
         foreach (var volume in await FindUsersAsync(run, node))
         {
             var isLost = volume.Layout is not null

@@ -25,7 +25,7 @@ internal static class ListenConsent
         if (NfsExposure.Foretell(await ReadExportsAsync(options, stop), advice) is not [_, ..] lines) return;
 
         foreach (var line in lines) Console.Error.WriteLine(PlainText.Of(line));
-        if (!await Consent.AskOrAssumeAsync("Go on?", TimeSpan.FromSeconds(PatienceSeconds), stop))
+        if (!await Consent.AskOrAssumeAsync("Continue?", TimeSpan.FromSeconds(PatienceSeconds), stop))
             throw new SettingException("nothing was started");
     }
 

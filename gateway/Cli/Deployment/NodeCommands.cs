@@ -15,7 +15,7 @@ internal sealed class NodeCommands(Verbs verbs)
     private readonly Option<string> _rate = new("--rate") { Description = "copy rate limit in MiB/s, or with a unit", HelpName = "MIB" };
     private readonly Option<bool> _wait = new("--wait") { Description = "wait until the change is complete" };
     private readonly Option<string> _for =
-        Verbs.Option<string>("--for", "space, which spreads the volume, or copy: a further one", "PURPOSE")
+        Verbs.Option<string>("--for", "space, which spreads the volume, or copy: one more", "PURPOSE")
             .AcceptOnlyFromAmong("space", "room", "copy");
     private readonly Option<string> _location = Verbs.Option<string>("--location", "HOST, RACK/HOST or ZONE/RACK/HOST", "PLACE");
     private readonly Option<double?> _weight = Verbs.Option<double?>("--weight", "multiplies its share of new content", "FACTOR");

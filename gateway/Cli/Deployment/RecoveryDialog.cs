@@ -30,7 +30,7 @@ internal sealed class RecoveryDialog(bool isJson, bool isDryRun, bool isConfirme
 
         if (!applies) return false;
 
-        foreach (var volume in forced) Require($"Volume {volume.Name} gives up its other nodes for good. Type its name", volume.Name);
+        foreach (var volume in forced) Require($"Volume {volume.Name} gives up its other nodes permanently. Type its name", volume.Name);
         foreach (var machine in plan.Abandoned) Require($"Machine {machine} can never return. Type its name", machine);
         if (plan.NewSecret) Require($"All passwords and tokens stop working. Type \"{NewSecretAnswer}\"", NewSecretAnswer);
         return true;

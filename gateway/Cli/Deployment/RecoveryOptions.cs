@@ -11,7 +11,7 @@ namespace Gateway.Cli.Deployment;
 internal sealed class RecoveryOptions
 {
     private readonly Option<string?> _from = Verbs.Option<string?>(
-        "--from", "continue with only these nodes or machines, if the others are lost for good; NAME=ADDRESS for a machine that has moved",
+        "--from", "continue with only these nodes or machines, if the others are permanently lost; NAME=ADDRESS for one that has moved",
         "NODE,…");
 
     private readonly Option<string?> _volume = Verbs.Option<string?>("--volume", "apply --from only to this volume", "NAME");

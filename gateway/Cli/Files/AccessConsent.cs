@@ -36,20 +36,20 @@ internal static class AccessConsent
     public static void Tell(IEnumerable<string> lines, bool asks)
     {
         foreach (var line in lines) Console.Error.WriteLine(PlainText.Of(line));
-        if (asks && !Consent.Ask("Go on?", Console.In, Console.Error)) throw new SettingException("nothing was changed");
+        if (asks && !Consent.Ask("Continue?", Console.In, Console.Error)) throw new SettingException("nothing was changed");
     }
 
     public static IEnumerable<string> Describe(AccessPreview preview)
     {
-        foreach (var share in preview.Shares) yield return $"This replaces the list of the share {share}.";
+        foreach (var share in preview.Shares) yield return $"This replaces the ACL of the share {share}.";
         foreach (var same in preview.Shifts.Where(one => one.To > one.From || !one.IsNamed).GroupBy(one => (one.From, one.To)))
             yield return $"{string.Join(", ", same.Select(one => one.Name))} will {Word(same.Key.From, same.Key.To)}.";
         foreach (var restriction in preview.Removed) yield return $"This removes {restriction}.";
-        if (preview.OwnListCount > 0) yield return "These lose their own list, and open to all who are on the new one:";
+        if (preview.OwnListCount > 0) yield return "These lose their own ACL, and open to all who are in the new one:";
         foreach (var path in preview.OwnLists) yield return $"  {path}";
         if (preview.OwnListCount - preview.OwnLists.Count is > 0 and var rest)
             yield return string.Create(CultureInfo.InvariantCulture, $"  and {rest:N0} more");
-        if (!preview.IsComplete) yield return "The directory is too large to search to its end, so there may be further own lists.";
+        if (!preview.IsComplete) yield return "The directory is too large to search to its end, so there may be more such files.";
     }
 
     private static string Word(AccessLevel from, AccessLevel to) => to switch

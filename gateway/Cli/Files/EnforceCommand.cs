@@ -13,7 +13,7 @@ internal sealed class EnforceCommand(Verbs verbs)
 {
     private readonly Argument<string> _name = new("NAME")
     {
-        Description = "the share's name; without it, all shares that have a list",
+        Description = "the share's name; without it, all shares that have an ACL",
         DefaultValueFactory = _ => "",
     };
 
@@ -21,12 +21,12 @@ internal sealed class EnforceCommand(Verbs verbs)
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
 
     public Command Enforce() =>
-        verbs.Make("enforce", "Let nobody have more in a share than its list gives", [_name, _dryRun, _yes, verbs.Json], RunAsync);
+        verbs.Make("enforce", "Let nobody have more in a share than its ACL gives", [_name, _dryRun, _yes, verbs.Json], RunAsync);
 
     public static IEnumerable<string> Describe(UnenforcedShare share)
     {
-        if (share is { WiderCount: 0, IsComplete: true }) yield return $"share {share.Share}: nothing in it gives more than its list now";
-        foreach (var (path, who) in share.Wider) yield return $"share {share.Share}: {path} gives {who} more than its list";
+        if (share is { WiderCount: 0, IsComplete: true }) yield return $"share {share.Share}: nothing in it gives more than its ACL now";
+        foreach (var (path, who) in share.Wider) yield return $"share {share.Share}: {path} gives {who} more than its ACL";
         if (share.WiderCount - share.Wider.Count is > 0 and var rest)
             yield return string.Create(CultureInfo.InvariantCulture, $"share {share.Share}: so do {rest:N0} more");
         if (!share.IsComplete) yield return $"share {share.Share}: it is too large to search to its end";
@@ -63,7 +63,7 @@ internal sealed class EnforceCommand(Verbs verbs)
     {
         var job = await PermissionWait.FollowAsync(
             run, volume, await run.AskAsync<PermissionJobReport>($"POST volumes/{volume}/shares/{share}/enforce"));
-        string[] result = job.Problem is null ? [$"Nobody has more in the share {share} than its list gives."] : [];
+        string[] result = job.Problem is null ? [$"Nobody has more in the share {share} than its ACL gives."] : [];
         return [.. result, .. PermissionText.Describe(run, volume, job)];
     }
 }

@@ -20,7 +20,7 @@ internal sealed class FileCommands(Verbs verbs)
     private readonly Option<int?> _limit = ValueOptions.Count("--limit", "maximum number of entries, up to 1000");
     private readonly Option<bool> _zip = Verbs.Option<bool>("--zip", "write a directory as a ZIP file");
     private readonly Option<string> _from =
-        Verbs.Option<string>("--from", "upload this local file or directory instead, and go on after a break", "LOCAL");
+        Verbs.Option<string>("--from", "upload this local file or directory instead, and resume after a failure", "LOCAL");
 
     public Command File() => new("file", "Work with files without a mount")
     {

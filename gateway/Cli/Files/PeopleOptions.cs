@@ -15,9 +15,9 @@ internal sealed class PeopleOptions
 
     public Option<string[]> Deny { get; } = Names("--deny", "users who get no access, whatever their groups may do");
 
-    public Option<string[]> Remove { get; } = Names("--remove", "users and groups to take off the list, or everyone");
+    public Option<string[]> Remove { get; } = Names("--remove", "users and groups to remove from the ACL, or everyone");
 
-    public Option<bool> Yes { get; } = Verbs.Option<bool>("--yes", "do not ask, and go on although no history could undo the change");
+    public Option<bool> Yes { get; } = Verbs.Option<bool>("--yes", "do not ask, and continue although no history could undo the change");
 
     /// <summary>Splits at commas, except those within the name of a user or group. The longest name counts.</summary>
     public static async Task<string[]> SplitAsync(Invocation run, params string[] texts)

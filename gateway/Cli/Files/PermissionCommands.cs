@@ -16,8 +16,8 @@ internal sealed class PermissionCommands(Verbs verbs)
     private readonly Option<string> _owner = Verbs.Option<string>("--owner", "give it to this user", "USER");
     private readonly Option<string> _only = Verbs.Option<string>("--only", "restore just the entries of these", "NAME,…");
     private readonly Option<bool> _recursive = Verbs.Option<bool>("--recursive", "also everything below, except other shares");
-    private readonly Option<bool> _replace = Verbs.Option<bool>("--replace", "remove all who are not named, and the own lists below");
-    private readonly Option<bool> _inherit = Verbs.Option<bool>("--inherit", "drop its own list, so that it follows its parent again");
+    private readonly Option<bool> _replace = Verbs.Option<bool>("--replace", "remove all who are not named, and the own ACLs below");
+    private readonly Option<bool> _inherit = Verbs.Option<bool>("--inherit", "drop its own ACL, so that it follows its parent again");
     private readonly Option<string> _at = Verbs.Option<string>("--at", "a snapshot, or a time such as 2h (ago)", "TIME", isRequired: true);
 
     public Command Permission() => new("permission", "Manage who may use files and directories")
@@ -37,7 +37,7 @@ internal sealed class PermissionCommands(Verbs verbs)
             ],
             async run => await ChangeAsync(run, await ReadChangeAsync(run))),
         verbs.Make(
-            "remove", "Take users or groups off the list", [_path, _names, _recursive, _people.Yes, verbs.Volume, verbs.Json],
+            "remove", "Remove users or groups from the ACL", [_path, _names, _recursive, _people.Yes, verbs.Volume, verbs.Json],
             async run => await ChangeAsync(run, new PermissionChange { Remove = await PeopleOptions.SplitAsync(run, run.Get(_names)) })),
         verbs.Make(
             "restore", "Restore earlier permissions and owners, and keep the content",

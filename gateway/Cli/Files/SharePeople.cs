@@ -100,14 +100,14 @@ internal sealed class SharePeople
         SharingText.Warn(made.Warnings);
     }
 
-    /// <summary>Changes the people of a share together with the fields. False if no people are given.</summary>
+    /// <summary>Changes the ACL of a share together with the fields. False if no people are given.</summary>
     public async Task<bool> TryUpdateAsync(Invocation run, ShareOptions known, JsonObject fields)
     {
         var (people, guests) = (await _people.ReadChangeAsync(run), run.Get(_guests));
         var directory = ((string?)fields["directory"] ?? known.Directory).Trim('/');
         if (people is null && (guests is null || (guests == "none" && (directory.Length == 0 || known.GuestAccess() == 0)))) return false;
         if (directory.Length == 0)
-            throw new SettingException($"share {known.Name} is a whole volume: name people for its directories, with nasgate share add");
+            throw new SettingException($"share {known.Name} is a whole volume: name users for its directories, with nasgate share add");
         if (known.PerUser && people is { Read.Count: > 0 })
             throw new SettingException("--read: each user has their own folder; use --write");
 

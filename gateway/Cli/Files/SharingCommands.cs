@@ -40,7 +40,7 @@ internal sealed class SharingCommands(Verbs verbs)
         return new Command("share", "Manage SMB shares")
         {
             verbs.Make(
-                "add", "Add a share; with people, also its directory and its permissions", [.. symbols, .. _people.OfAdd],
+                "add", "Add a share; with users, also its directory and its permissions", [.. symbols, .. _people.OfAdd],
                 run => SetShareAsync(run, mayExist: false)),
             verbs.Make("list", "List the shares", [verbs.Json], run => run.ListAsync<ShareOptions>(
                 $"GET shares", "name,volume,directory,options,comment",

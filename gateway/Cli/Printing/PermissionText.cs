@@ -22,7 +22,7 @@ internal static class PermissionText
         $"{report.Path}: owner {report.Owner} ({Word(report.OwnerAccess)}), group {report.Group.Split(':')[^1]}, mode {report.Mode}",
         .. DescribeOrigin(report),
         .. ListPeople(report),
-        .. report.WindowsEntries?.Select(entry => $"  {entry}").Prepend("That is the closest list to its Windows ACL:") ?? [],
+        .. report.WindowsEntries?.Select(entry => $"  {entry}").Prepend("That is the closest POSIX ACL to its Windows ACL:") ?? [],
     ];
 
     public static IEnumerable<string> Describe(AccessReport report) =>
@@ -53,12 +53,12 @@ internal static class PermissionText
 
     private static IEnumerable<string> DescribeOrigin(PermissionReport report)
     {
-        if (report.Follows is { } follows) yield return follows ? "It follows its parent." : "It has its own list.";
+        if (report.Follows is { } follows) yield return follows ? "It follows its parent." : "It has its own ACL.";
         if (report.LimitedBy is not { } top) yield break;
 
         yield return PathNames.Of(top).SequenceEqual(PathNames.Of(report.Path))
-            ? "Nobody gets more below it than this list gives."
-            : $"Nobody gets more than the list of {top} gives.";
+            ? "Nobody gets more below it than this ACL gives."
+            : $"Nobody gets more than the ACL of {top} gives.";
     }
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
@@ -70,9 +70,9 @@ internal static class PermissionText
 
     private static string Explain(KeptReason reason) => reason switch
     {
-        KeptReason.Private => "it has its own list, so nobody was added; change it by its own path",
+        KeptReason.Private => "it has its own ACL, so nobody was added; change it by its own path",
         KeptReason.Share => "it is another share",
         KeptReason.HardLink => "it has a hard link elsewhere",
-        _ => "its list is full",
+        _ => "its ACL is full",
     };
 }

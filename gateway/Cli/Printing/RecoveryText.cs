@@ -39,7 +39,7 @@ internal static class RecoveryText
     {
         if (plan.LeavesCluster) yield return "This machine leaves its cluster, and runs alone. The other machines cannot return.";
         if (plan.Machines.Count > 0) yield return $"The cluster continues with {string.Join(", ", plan.Machines)}, and a new etcd.";
-        if (plan.Abandoned.Count > 0) yield return $"It gives up {string.Join(", ", plan.Abandoned)} for good.";
+        if (plan.Abandoned.Count > 0) yield return $"It gives up {string.Join(", ", plan.Abandoned)} permanently.";
         if (plan.Abandoned.Count > 0 || plan.LeavesCluster)
             yield return "If they turn up, they stop once this machine reaches them. Until then they could serve the old state together.";
     }

@@ -101,7 +101,7 @@ internal static class MemberProcess
     private static string AdviseOnControl(MachineIdentity identity) => identity.Peers.Count == 0
         ? ""
         : $". Most machines must run: start {string.Join(", ", identity.Peers.Select(peer => peer.Name))}. "
-            + "If they are lost for good, stop this one and run nasgate recover. If that was done on one of them, "
+            + "If they are permanently lost, stop this one and run nasgate recover. If that was done on one of them, "
             + LastMachine.RejoinAdvice;
 
     // History is safe to enable, because every version that can join knows it.

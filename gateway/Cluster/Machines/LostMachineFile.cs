@@ -9,7 +9,7 @@ internal static class LostMachineFile
 {
     public const string Advice =
         "restore it from a backup, or remove this machine with nasgate machine remove on another one, and join again with an empty data "
-        + "directory; if the other machines are lost for good, run nasgate recover";
+        + "directory; if the other machines are permanently lost, run nasgate recover";
 
     /// <summary>Describes the loss; null if the directory is complete, or is not that of a member.</summary>
     /// <exception cref="StartException">A file cannot be read, or does not match its checksum.</exception>

@@ -10,7 +10,7 @@ internal static class LostSecret
 {
     public const string Advice =
         "restore the file from a backup or another machine of the cluster, or specify --secret-file; "
-        + "if it is lost for good, run nasgate recover --new-secret";
+        + "if it is permanently lost, run nasgate recover --new-secret";
 
     private static readonly EnumerationOptions Accessible = new();
 

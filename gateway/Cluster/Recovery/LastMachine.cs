@@ -30,7 +30,7 @@ internal static class LastMachine
             throw OperationException.Conflict(
                 $"machine {name} is running, and the cluster could go on without this one. If nasgate recover was run there, "
                 + $"{RejoinAdvice}. If most machines are left, start them all instead. Otherwise name {name} in --from too, "
-                + "or stop nasgate there for good");
+                + "or stop nasgate there permanently");
         }
     }
 

@@ -71,7 +71,7 @@ internal sealed record RemainingMachines(MachineDirectory Directory, MachineIden
     {
         var name = running.Name;
         if (Named.Any(one => one.Key == running.Key))
-            return $"machine {name} still answers at its old address {running.Address}: switch off that copy of it for good";
+            return $"machine {name} still answers at its old address {running.Address}: switch off that copy of it permanently";
 
         var advice = Identity.Peers.FirstOrDefault(peer => peer.Key == running.Key) switch
         {
@@ -79,7 +79,7 @@ internal sealed record RemainingMachines(MachineDirectory Directory, MachineIden
             { } known when HaveOnePlace(known, running) => "name it in --from too",
             _ => $"name it in --from too, as {name}={running.Address}",
         };
-        return $"machine {name} is running: {advice}, or stop nasgate there for good";
+        return $"machine {name} is running: {advice}, or stop nasgate there permanently";
     }
 
     private static bool HaveOnePlace(MachineRecord one, MachineRecord other) => (one.Address, one.Port) == (other.Address, other.Port);

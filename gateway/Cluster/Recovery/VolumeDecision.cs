@@ -63,7 +63,7 @@ internal sealed class VolumeDecision(string name, FoundVolume found, VolumeRecor
         if (request.IsMachine)
         {
             return "this is one machine of a cluster. While the others work, remove it there and join again instead. "
-                + $"Only if they are lost for good, continue alone: {option}. If more machines are left, name them all";
+                + $"Only if they are permanently lost, continue alone: {option}. If more machines are left, name them all";
         }
 
         if (_current is null)
@@ -74,6 +74,6 @@ internal sealed class VolumeDecision(string name, FoundVolume found, VolumeRecor
 
         var remedy = NameMissingDisks(request) ?? "Start the other nodes";
         return $"it needs intact copies on a majority of {Names(_current.AllMembers().Select(member => member.NodeId))}, "
-            + $"but has them on {Names(Intact())}. {remedy}. If they are lost for good: {option}";
+            + $"but has them on {Names(Intact())}. {remedy}. If they are permanently lost: {option}";
     }
 }

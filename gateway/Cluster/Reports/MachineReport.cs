@@ -8,7 +8,7 @@ namespace Gateway.Cluster.Reports;
 internal sealed record MachineList(string Summary, int Tolerates, bool IsJoined, IReadOnlyList<MachineReport> Machines)
 {
     /// <summary>
-    /// The machines of which the loss of any one stops the drive. Null unless the cluster was built with join. Earlier versions do not send
+    /// The machines that are single points of failure. Null unless the cluster was built with join. Earlier versions do not send
     /// it.
     /// </summary>
     public IReadOnlyList<string>? Vital { get; init; }

@@ -14,7 +14,7 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
     /// <summary>The directory's default ACL; null when the directory has none, or the inode does not inherit it.</summary>
     private PosixAcl? _inherited;
 
-    /// <summary>The directory follows its parent or has its own list, so the same is noted of the inode.</summary>
+    /// <summary>The directory follows its parent or has its own ACL, so the same is noted of the inode.</summary>
     private bool _isDecided;
 
     public InodeType Type => type;

@@ -61,7 +61,7 @@ internal sealed record InodePermissions(uint Uid, uint Gid, uint Mode, PosixAcls
         return new(owned.Uid, owned.Gid, mode, null, descriptor) { Limit = Limit };
     }
 
-    /// <summary>The rights stay. A descriptor can only become its own list: whether it follows is told by its entries.</summary>
+    /// <summary>The rights stay. A descriptor can only become its own ACL: whether it follows is told by its entries.</summary>
     public InodePermissions With(ListOrigin origin) =>
         Descriptor is null ? With((Lists ?? new PosixAcls(PosixAcl.OfMode(Mode), null)) with { Origin = origin })
         : origin.IsOwn ? this with { Descriptor = Descriptor.Protect() }

@@ -5,7 +5,7 @@ using Gateway.Replication.Rows;
 
 namespace Gateway.FileSystem.Grants;
 
-/// <summary>Gives one inode the list that its directory passes on now. Below the top, it leaves own lists alone.</summary>
+/// <summary>Gives one inode the list that its directory passes on now. Below the top, it leaves own ACLs alone.</summary>
 internal sealed class FollowMutation(VolumeContext volume, InodeId id, PermissionJob job) : GrantMutation(volume, id, job)
 {
     public override InodePermissions? Decide(IRowReader rows, ulong number, in Inode inode, InodePermissions before)

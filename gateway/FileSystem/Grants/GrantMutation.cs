@@ -13,7 +13,7 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
 {
     public bool HasChanged { get; private set; }
 
-    /// <summary>The inode has its own list, or is in a directory that has. Valid after the mutation has run.</summary>
+    /// <summary>The inode has its own ACL, or is in a directory that has. Valid after the mutation has run.</summary>
     public bool IsPrivate { get; set; }
 
     /// <summary>

@@ -3,7 +3,7 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Grants;
 
-/// <summary>Tells what has its own list below the top of a job. What is undecided has one if it gives less than the top did.</summary>
+/// <summary>Tells what has its own ACL below the top of a job. What is undecided has one if it gives less than the top did.</summary>
 internal readonly struct OwnLists(PermissionJob job, SidMap sids)
 {
     public bool Has(InodePermissions permissions)

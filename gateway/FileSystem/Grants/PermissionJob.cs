@@ -29,7 +29,7 @@ internal sealed record PermissionJob(InodeId Top, string Path)
 
     public IReadOnlyList<Grant> Grants { get; init; } = [];
 
-    /// <summary>All other entries are removed, and everything below follows the top, also what had its own list.</summary>
+    /// <summary>All other entries are removed, and everything below follows the top, also what had its own ACL.</summary>
     public bool Replaces { get; init; }
 
     /// <summary>The top follows its parent again. It has no grants then.</summary>
@@ -58,7 +58,7 @@ internal sealed record PermissionJob(InodeId Top, string Path)
     /// </summary>
     public Moment? Source { get; init; }
 
-    /// <summary>Who could read the top before. It decides about what neither follows nor has its own list yet.</summary>
+    /// <summary>Who could read the top before. It decides about what neither follows nor has its own ACL yet.</summary>
     public IReadOnlyList<Trustee> Readers { get; init; } = [];
 
     /// <summary>Those of them who could write.</summary>

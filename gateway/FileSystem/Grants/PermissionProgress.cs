@@ -26,12 +26,12 @@ internal sealed record PermissionProgress(PermissionJob Job)
 }
 
 /// <param name="Path">From the root of the volume.</param>
-/// <param name="Reason">It has its own list ("private"), is another share, has a hard link elsewhere, or its list is full.</param>
+/// <param name="Reason">It has its own ACL ("private"), is another share, has a hard link elsewhere, or its ACL is full.</param>
 internal sealed record KeptPath(string Path, KeptReason Reason);
 
 internal enum KeptReason
 {
-    /// <summary>It has its own list, so it was not opened to others.</summary>
+    /// <summary>It has its own ACL, so it was not opened to others.</summary>
     Private,
 
     /// <summary>It is the directory of another share.</summary>

@@ -195,7 +195,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
     private static InodePermissions? Find(IRowReader rows, InodeId id) =>
         InodeRows.TryGet(rows, id, out var inode) ? InodePermissions.Read(rows, id.Number, inode) : null;
 
-    /// <param name="IsPrivate">It is in a directory that has its own list.</param>
+    /// <param name="IsPrivate">It is in a directory that has its own ACL.</param>
     private sealed record Item(InodeId Id, ulong Directory, string Path, bool IsWalked, bool IsPrivate)
     {
         /// <inheritdoc cref="GrantMutation.FoundAs"/>

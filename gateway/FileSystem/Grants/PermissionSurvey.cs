@@ -14,7 +14,7 @@ internal sealed class PermissionSurvey(TreeServices tree, PermissionJob job, Fun
     /// <summary>Most files of a tree have one of a few lists, which are judged once.</summary>
     private const int ListsMax = 4096;
 
-    /// <summary>The own lists below the top, which the job removes. What is in them does not count.</summary>
+    /// <summary>The own ACLs below the top, which the job removes. What is in them does not count.</summary>
     /// <param name="counts">Decides for each inode that has one. Null counts all.</param>
     public Findings<ListOrigin> FindOwnLists(Func<ulong, InodePermissions, bool>? counts)
     {

@@ -7,7 +7,7 @@ namespace Gateway.FileSystem.Grants;
 
 /// <summary>
 /// Gives one inode the permissions that it had, or the entries of some trustees. One that did not exist then inherits from its directory
-/// again, unless it has its own list.
+/// again, unless it has its own ACL.
 /// </summary>
 /// <param name="earlier">Null if it did not exist.</param>
 /// <param name="directory">Has its earlier permissions already.</param>
@@ -38,7 +38,7 @@ internal sealed class RevertMutation(VolumeContext volume, InodeId id, Permissio
 
     private InodePermissions? RevertEntries(ulong number, in Inode inode, InodePermissions before, InodePermissions old)
     {
-        // What has got its own list since must not get the entries back, even if the lists differ in nothing else.
+        // What has got its own ACL since must not get the entries back, even if the lists differ in nothing else.
         IsPrivate |= number != Job.Top.Number && before.Origin.IsOwn && !HasOwnList(old);
 
         // The grants of this job are removals. So this asks whether nothing else has changed, except by a demotion.

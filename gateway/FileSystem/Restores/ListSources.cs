@@ -30,6 +30,6 @@ internal sealed class ListSources(IVolumeStore store, IRowReader past)
     }
 }
 
-/// <param name="Directory">0 if none has its own list.</param>
+/// <param name="Directory">0 if none has its own ACL.</param>
 /// <param name="Levels">How far it is above the directory of the place.</param>
 internal readonly record struct ListSource(ulong Directory, int Levels);

@@ -134,7 +134,7 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
             : chosen;
     }
 
-    // A Windows ACL can give more than the list that stands for it.
+    // A Windows ACL can give more than the ACL that stands for it.
     private bool IsWithin(InodePermissions inner, InodePermissions outer, uint rights) =>
         inner.Descriptor is null && inner.ToList(sids).IsWithin(outer.ToList(sids), rights);
 

@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem.Security;
 
-/// <summary>Whether a file or directory follows its parent, or has its own list (ADR 56). The numbers are stored.</summary>
+/// <summary>Whether a file or directory follows its parent, or has its own ACL (ADR 56). The numbers are stored.</summary>
 public enum ListOrigin : byte
 {
     /// <summary>It was made where no list was passed on, or by an earlier version. The first change from above decides.</summary>
@@ -14,7 +14,7 @@ public enum ListOrigin : byte
     /// <summary>A client has given it another mode or ACL. It follows again when a client takes that back.</summary>
     Client = 3,
 
-    /// <summary>It has its own list until an administrator says otherwise.</summary>
+    /// <summary>It has its own ACL until an administrator says otherwise.</summary>
     Own = 4,
 }
 

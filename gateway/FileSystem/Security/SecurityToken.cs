@@ -59,7 +59,7 @@ public sealed class SecurityToken
 
     /// <summary>
     /// The token with which an existing inode is opened. An administrator passes closed directories only to reach permissions: they
-    /// protect the content below them, whatever its own list says.
+    /// protect the content below them, whatever its own ACL says.
     /// </summary>
     public SecurityToken ToOpen(AccessMask wanted) => Caller.ManagesPermissions && !IsAnonymous && (wanted & ~ManagingRights) == 0
         ? _passing ??= new SecurityToken(Caller, Sids) { PassesAll = true }

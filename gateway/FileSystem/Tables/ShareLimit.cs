@@ -6,7 +6,7 @@ internal enum ShareLimit : byte
 {
     None = 0,
 
-    /// <summary>Nobody gets more below it than its list gives.</summary>
+    /// <summary>Nobody gets more below it than its ACL gives.</summary>
     ByList = 126,
 
     /// <summary>It has a folder for each user. Those whom its list lets read may write below it.</summary>

@@ -12,7 +12,7 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
     private const int MissingMax = 100;
 
     private const int QuotasMax = 100;
-    private const string NoFailover = "A volume that is served goes on, but cannot fail over.";
+    private const string NoFailover = "A volume that is served continues, but cannot fail over.";
 
     /// <summary>For checks that cost more than reading memory.</summary>
     private static readonly TimeSpan SlowPeriod = TimeSpan.FromSeconds(10);

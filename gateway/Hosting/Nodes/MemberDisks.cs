@@ -27,7 +27,7 @@ internal sealed class MemberDisks(
     public async Task<MachineNode> AddAsync(MachineNode node, CancellationToken cancellation)
     {
         if (Own.State != MachineState.Member) throw new StartException($"{Own.Name} is joining its cluster, or being removed");
-        if (Own.Ports.Node(node.Slot) > ushort.MaxValue) throw new StartException("no port is left for a further node");
+        if (Own.Ports.Node(node.Slot) > ushort.MaxValue) throw new StartException("no port is left for another node");
 
         MachinePlace.Use.Try(Own.EndPoint(Own.Ports.Node(node.Slot)), SocketType.Stream);
         var all = await _machines.ListAsync(cancellation);

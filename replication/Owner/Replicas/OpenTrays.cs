@@ -69,7 +69,7 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
         }
     }
 
-    /// <summary>Every tray of this epoch whose row is committed already, and that is not among these, is closed for good.</summary>
+    /// <summary>Every tray of this epoch whose row is committed already, and that is not among these, is closed permanently.</summary>
     /// <returns>The trays that may get slices, and the first number that no tray has yet.</returns>
     public (List<Tray> Open, TrayId Next) List()
     {

@@ -22,7 +22,7 @@ public sealed class LastingPermissionsTests : OfficeFixture
 
         Assert.That(Errors, Does.Contain("auditors will be able to read."));
         Assert.That((Try(share, @"Payroll\f"), Try(share, "f", "carl")), Is.EqualTo((SalesOnly, "carl read")));
-        Assert.That(await RunAsync($"permission show /{share}/Payroll"), Does.Contain("It has its own list."));
+        Assert.That(await RunAsync($"permission show /{share}/Payroll"), Does.Contain("It has its own ACL."));
         await RunAsync($"permission set /{share}/Payroll --inherit");
         Assert.That(Try(share, @"Payroll\f", "carl"), Is.EqualTo("carl read"));
         Assert.That(await RunAsync($"permission show /{share}/Payroll"), Does.Contain("It follows its parent."));
@@ -89,10 +89,10 @@ public sealed class LastingPermissionsTests : OfficeFixture
         await PutAsync("/Cap/Open/", "/Cap/Open/f");
         await RunAsync("permission set /Cap/Open --write auditors --recursive");
 
-        Assert.That(Errors, Does.Contain("the list of /Cap gives members of auditors less"));
+        Assert.That(Errors, Does.Contain("the ACL of /Cap gives members of auditors less"));
         Assert.That(Try("files", @"Cap\Open\f", "carl"), Is.EqualTo("carl read"));
         using (var carl = Open("carl", "Cap")) Assert.That(() => carl.WriteAll(@"Open\new", "x"u8), Throws.TypeOf<SmbStatusException>());
-        Assert.That(await RunAsync("permission explain /Cap/Open/f carl"), Does.Contain("nobody gets more than the list of /Cap gives"));
+        Assert.That(await RunAsync("permission explain /Cap/Open/f carl"), Does.Contain("nobody gets more than the ACL of /Cap gives"));
     }
 
     [TestCase("600", "ann none, bob none, carl none, dora none")]
@@ -206,7 +206,7 @@ public sealed class LastingPermissionsTests : OfficeFixture
         Assert.That((bool)(await AskAsync("POST volumes/files/shares/preview", request))["needsConsent"]!);
         Assert.That(Try("Live", @"Payroll\f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
         await RunAsync("share add LiveRO --directory Live --read dora");
-        Assert.That(Errors, Does.Contain("replaces the list of the share Live.").And.Contain("sales will lose access").And.Contain("dora will be able to read").And.Contain("  /Live/Payroll\n"));
+        Assert.That(Errors, Does.Contain("replaces the ACL of the share Live.").And.Contain("sales will lose access").And.Contain("dora will be able to read").And.Contain("  /Live/Payroll\n"));
     }
 
     [Test]
@@ -271,8 +271,8 @@ public sealed class LastingPermissionsTests : OfficeFixture
         await RunAsync("permission set /Old/Open --write auditors --recursive");
         await RunAsync("share add Old --directory Old");
 
-        Assert.That(await RunAsync("share enforce --dry-run"), Does.Contain("share Old: /Old/Open gives carl more than its list").And.Not.Contain("/Old/Open/f"));
-        Assert.That(await CheckAsync(), Does.Contain("/Old/Open gives carl more than its list").And.Contain("nasgate share enforce Old"));
+        Assert.That(await RunAsync("share enforce --dry-run"), Does.Contain("share Old: /Old/Open gives carl more than its ACL").And.Not.Contain("/Old/Open/f"));
+        Assert.That(await CheckAsync(), Does.Contain("/Old/Open gives carl more than its ACL").And.Contain("nasgate share enforce Old"));
         Assert.That(Try("Old", @"Open\f", "carl"), Is.EqualTo("carl write"));
         var said = await RunAsync("share enforce Old");
         Assert.That(await CheckAsync(), Does.Contain("health").And.Not.Contain("Old"));

@@ -16,7 +16,7 @@ public sealed class PermissionCommandsTests : OfficeFixture
         foreach (var (share, path) in new[] { ("Offers", "f"), ("files", @"Offers\f") })
             Assert.That(Try(share, path), Is.EqualTo("ann write, bob write, carl read, dora none"), share);
         Assert.That(await RunAsync("permission explain /Offers/f carl"), Does.Contain("may only read").And.Contain("group auditors"));
-        Assert.That(await RunAsync("permission explain /Offers/f dora"), Does.Contain("/Offers cannot be entered: the list has neither dora"));
+        Assert.That(await RunAsync("permission explain /Offers/f dora"), Does.Contain("/Offers cannot be entered: the ACL has neither dora"));
 
         await RunAsync("share set Offers --deny bob --write dora --remove auditors");
         Assert.That(Try("Offers", "f"), Is.EqualTo("ann write, bob none, carl none, dora write"));
@@ -77,7 +77,7 @@ public sealed class PermissionCommandsTests : OfficeFixture
         await RunAsync("share add Inner --directory Tree/inner --write sales");
 
         var said = await RunAsync("permission set /Tree --write dora --remove bob --recursive");
-        Assert.That(said, Does.Contain("kept /Tree/secret: it has its own list").And.Contain("kept /Tree/inner: it is another share"));
+        Assert.That(said, Does.Contain("kept /Tree/secret: it has its own ACL").And.Contain("kept /Tree/inner: it is another share"));
         Assert.That(Try("Tree", "f"), Is.EqualTo("ann write, bob write, carl none, dora write"));
         Assert.That(Try("Tree", @"secret\f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
         using (var ann = Open("ann", "Tree")) ann.WriteAll("later", "y"u8);

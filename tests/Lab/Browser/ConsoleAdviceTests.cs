@@ -48,7 +48,7 @@ public sealed class ConsoleAdviceTests : ConsoleFixture
         await Console.GoAsync("Shares");
         await ConsolePage.PressAsync(Console.Row("SMB shares", "files/old"), "Edit");
         await ConsolePage.SubmitAsync(Console.Dialog, "Guests=read");
-        await ConsolePage.PressAsync(Console.Dialog, "Enforce the list");
+        await ConsolePage.PressAsync(Console.Dialog, "Enforce the ACL");
         await Expect(Console.Dialog).ToContainTextAsync("/old/wide, to ");
         await Console.InspectAsync("Enforce");
         await ConsolePage.SubmitAsync(Console.Dialog);

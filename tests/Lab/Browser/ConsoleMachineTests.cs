@@ -19,7 +19,7 @@ public sealed partial class ConsoleMachineTests
         await using var browser = await LabBrowser.StartAsync(machines.Network, machines.Directory);
         await using var page = await browser.OpenAsync(Link().Match(await machines.RunAsync(1, "console")).Value);
         await page.GoAsync("Machines");
-        await Expect(page.Card(List)).ToContainTextAsync("1 machine: its loss stops the drive");
+        await Expect(page.Card(List)).ToContainTextAsync("1 machine: its loss makes files unavailable");
 
         var token = Token().Match(await page.TryAsync(page.Main, "Add a machine")).Value;
         await Expect(page.Card("Open invitations")).ToContainTextAsync("0 of 2 machines");
@@ -33,7 +33,7 @@ public sealed partial class ConsoleMachineTests
         await page.DoAsync(RowOf(2), "Maintenance");
         await Expect(RowOf(2)).ToContainTextAsync("End maintenance");
         await page.InspectAsync("Machines-three");
-        Assert.That(await page.TryAsync(RowOf(3), "Maintenance"), Does.Contain("the drive would stop without m3"));
+        Assert.That(await page.TryAsync(RowOf(3), "Maintenance"), Does.Contain("files would be unavailable without m3"));
         await page.DoAsync(RowOf(2), "End maintenance");
 
         await ConsolePage.PressAsync(RowOf(3), "Remove");
@@ -60,7 +60,7 @@ public sealed partial class ConsoleMachineTests
         await Expect(page.Card("Space of files")).ToContainTextAsync("3 machines: tolerates 1 failure.");
 
         machines.PowerOff(3);
-        await Expect(page.Card("Space of files")).ToContainTextAsync("3 machines, m3 offline: the loss of m1 or m2 stops the drive.");
+        await Expect(page.Card("Space of files")).ToContainTextAsync("3 machines, m3 offline: the loss of m1 or m2 makes files unavailable.");
         await page.InspectAsync("Nodes-machine-offline");
     }
 

@@ -66,7 +66,7 @@ public sealed class ConsolePeopleTests : ConsoleFixture
         await Expect(Names).ToHaveCountAsync(250);
         await SeeButtonsAsync("People-many");
 
-        await ConsolePage.FillAsync(Console.Dialog, ["Give everything exactly this list, also what has its own=on", "?clerk7=read"]);
+        await ConsolePage.FillAsync(Console.Dialog, ["Give everything exactly this ACL, also what has its own=on", "?clerk7=read"]);
         await Console.Dialog.Locator("button[type=submit]").DispatchEventAsync("click");
         await Expect(Console.Dialog.GetByRole(AriaRole.Alert)).ToContainTextAsync("/Crowd/Private");
         await Expect(Console.Dialog.GetByRole(AriaRole.Alert)).ToBeInViewportAsync();

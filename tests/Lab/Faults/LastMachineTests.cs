@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Gateway.Lab.Faults;
 
-/// <summary>Two of three machines are lost for good, and <c>nasgate recover</c> continues on the third.</summary>
+/// <summary>Two of three machines are permanently lost, and <c>nasgate recover</c> continues on the third.</summary>
 [TestFixture, Category("Faults")]
 public sealed class LastMachineTests
 {

@@ -26,7 +26,7 @@ public sealed class ToleranceTests
         Assert.That((await machines.AskAsync(2, "volume", "show", "files")).GetProperty("layout").GetProperty("protection").GetString(), Is.EqualTo("2+1"));
 
         var filler = Fill(machines, 3, leftBytes: 80 * Mebibyte);
-        foreach (var machine in (int[])[1, 2, 3]) await SaysAsync(machines, machine, "3 machines: the loss of m1 or m2 stops the drive. The data disk of m3 is nearly full.");
+        foreach (var machine in (int[])[1, 2, 3]) await SaysAsync(machines, machine, "3 machines: the loss of m1 or m2 makes files unavailable. The data disk of m3 is nearly full.");
         await AwaitAlertsAsync(machines, 2, "LittleRoom:files/m3");
 
         machines.PowerOff(2);
@@ -38,7 +38,7 @@ public sealed class ToleranceTests
         HostCommand.Run("fsfreeze", "-f", machines.DataOf(3));
         try
         {
-            await SaysAsync(machines, 2, $"3 machines: the loss of m1 or m2 stops the drive. On m3, the disk {machines.DataOf(3)} ");
+            await SaysAsync(machines, 2, $"3 machines: the loss of m1 or m2 makes files unavailable. On m3, the disk {machines.DataOf(3)} ");
         }
         finally
         {
@@ -47,7 +47,7 @@ public sealed class ToleranceTests
 
         await machines.SettleAsync(1, 2, 3);
         machines.PowerOff(1);
-        await machines.AwaitAsync(2, ["machine", "list"], list => SummaryOf(list).StartsWith("3 machines, m1 offline: the loss of m2 or m3 stops the drive. Start m1 again.", StringComparison.Ordinal));
+        await machines.AwaitAsync(2, ["machine", "list"], list => SummaryOf(list).StartsWith("3 machines, m1 offline: the loss of m2 or m3 makes files unavailable. Start m1 again.", StringComparison.Ordinal));
         await machines.ShellAsync(2, "seq 1 300000 | nasgate file put /second");
     }
 
@@ -73,7 +73,7 @@ public sealed class ToleranceTests
             await machines.ShellAsync(machine, $"ip link add front type veth peer name port; ip addr add 10.79.0.{machine}/24 dev front; ip link set front up; ip link set port up");
         await machines.RunAsync(1, "address", "add", "10.79.0.50");
         foreach (var machine in (int[])[2, 3]) await machines.ShellAsync(machine, "ip link set port down");
-        await SaysAsync(machines, 3, "3 machines: the loss of m1 stops the drive. Gateway m2 cannot hold the service address.");
+        await SaysAsync(machines, 3, "3 machines: the loss of m1 makes files unavailable. Gateway m2 cannot hold the service address.");
     }
 
     [Test]
@@ -82,10 +82,10 @@ public sealed class ToleranceTests
         using var machines = new LabMachines();
         await machines.UpAsync(1, "--listen", "0.0.0.0");
         await machines.JoinAsync(2, await machines.InviteAsync(1, "--name", "m1"));
-        await SaysAsync(machines, 2, "2 machines: the loss of m1 stops the drive.");
+        await SaysAsync(machines, 2, "2 machines: the loss of m1 makes files unavailable.");
 
         machines.PowerOff(1);
-        await SaysAsync(machines, 2, "2 machines, m1 offline: the drive is stopped", "run nasgate recover");
+        await SaysAsync(machines, 2, "2 machines, m1 offline: files are unavailable", "run nasgate recover");
         await AwaitAlertsAsync(machines, 2, "NobodyServes:files", "Unreachable:m1");
         Assert.That(await machines.RunAsync(2, "status"), Does.Contain("not served").And.Not.Contain("serves it"));
         Assert.That((await machines.AskAsync(2, "machine", "list")).GetProperty("machines")[0].GetProperty("serves").GetArrayLength(), Is.Zero);

@@ -6,7 +6,7 @@ namespace Gateway.Lab.Guides;
 [TestFixture, Category("Lab")]
 public sealed class FirstStepsTests
 {
-    private const string Question = "Go on?";
+    private const string Question = "Continue?";
     private const string QuestionOfSetting = $"{Question} [y/N]";
     private const string QuestionOfUp = $"{Question} [y/n; Enter is no, but 30 seconds without an answer are yes]";
     private const string Listen = "nasgate up --listen 0.0.0.0";

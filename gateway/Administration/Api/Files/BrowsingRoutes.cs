@@ -22,7 +22,7 @@ internal static class BrowsingRoutes
         {
             Answer = typeof(Stream),
         }.Does(ArchiveDownload.RunAsync),
-        new Route($"GET {Upload}&replace", Role.Operator, "file put", "Ask where an upload begins or goes on")
+        new Route($"GET {Upload}&replace", Role.Operator, "file put", "Ask where an upload begins or resumes")
             .Answers(ResumableUpload.ShowAsync),
         new Route($"PUT {Upload}&replace&offset", Role.Operator, "file put", "Send a piece of an upload. The last one completes the file")
         {

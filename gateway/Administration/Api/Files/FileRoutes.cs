@@ -47,7 +47,7 @@ internal static class FileRoutes
         var status = await visit.RenameAsync(from, visit.RequireMovable(from, rename.From), to, replace: false);
         ApiException.Require(status, status == FileStatus.Exists ? rename.To : rename.From);
 
-        // The content of a large directory gets the list of its new place in the background.
+        // The content of a large directory gets the ACL of its new place in the background.
         if (from.Present?.Type == InodeType.Directory)
             await Task.WhenAny(visit.Tree.Grants.FollowMovesAsync(), Task.Delay(FollowPatience, call.Gateway.Time, call.Aborted));
     }

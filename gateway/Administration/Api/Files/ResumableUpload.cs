@@ -68,7 +68,7 @@ internal sealed class ResumableUpload
         var (found, state) = await InspectAsync();
         if (state.IsComplete) return state;
         if (offset != state.Received)
-            throw new ApiException(409, $"the upload of {_call["path"]} goes on at offset {state.Received}, not {offset}");
+            throw new ApiException(409, $"the upload of {_call["path"]} resumes at offset {state.Received}, not {offset}");
 
         if (found is { CanGoOn: false, Row: { } spoilt }) ApiException.Require(await _file.RemoveAsync(spoilt), _call["path"]);
         var upload = found.CanGoOn ? found.Row! : await _file.BeginAsync();

@@ -32,7 +32,7 @@ internal static class DomainRoutes
         }.Answers<NewKeytab, DomainReport>(ImportAsync),
         new Route("POST domain/rotation", Role.Administrator, "domain rotate", "Change the keys of the computer account")
             .Answers(call => call.Operations.Domain.RotateAsync(call.Aborted)),
-        new Route("POST domain/aliases", Role.Administrator, "domain alias add", "Add or remove a further name of the cluster")
+        new Route("POST domain/aliases", Role.Administrator, "domain alias add", "Add or remove another name of the cluster")
             .Answers<AliasChange, DomainReport>((call, asked) =>
                 About(call, asked.Remove ? "remove" : "add", asked.Name, "by", asked.User).ChangeAliasAsync(asked, call.Aborted)),
         new Route("PUT domain/computers", Role.Administrator, "domain computers", "Choose whether computers count as everyone")

@@ -17,7 +17,7 @@ internal static class LayoutRoutes
             .AtOwner().Answers(ListDirectoriesAsync),
         new Route("GET disks", Role.Viewer, "disk list", "List the disks of this machine")
             .Answers(call => call.Operations.Disks.ListAsync(call.Aborted)),
-        new Route("POST disks", Role.Administrator, "disk add", "Start a node on a further disk of this machine")
+        new Route("POST disks", Role.Administrator, "disk add", "Start a node on another disk of this machine")
             .Answers<NewDisk, DiskList>(AddDiskAsync),
         new Route("DELETE disks/{name}", Role.Administrator, "disk remove", "Delete the node of an added disk, if no volume uses it")
             .Does(call => call.Operations.Disks.RemoveAsync(call["name"], call.Aborted)),

@@ -40,21 +40,21 @@ internal static class ShareRoutes
 
     private static IEnumerable<Route> OfOwner =>
     [
-        new Route("POST volumes/{volume}/shares", Role.Administrator, "share add", "Add a share with its directory and its people")
+        new Route("POST volumes/{volume}/shares", Role.Administrator, "share add", "Add a share with its directory and its ACL")
             .Answers<NewShare, ShareMade>(SetUpAsync),
-        new Route("POST volumes/{volume}/shares/preview", Role.Administrator, "share add", "Preview a share with its people")
+        new Route("POST volumes/{volume}/shares/preview", Role.Administrator, "share add", "Preview a share with its ACL")
             .Unaudited().Answers<NewShare, AccessPreview>((call, asked) => SetupOf(call, asked).PreviewAsync()),
-        new Route("PATCH volumes/{volume}/shares/{name}", Role.Administrator, "share set", "Change the people of a share, and its options")
+        new Route("PATCH volumes/{volume}/shares/{name}", Role.Administrator, "share set", "Change the ACL of a share, and its options")
         {
             Body = typeof(ShareUpdate),
         }.Answers(UpdateAsync),
-        new Route("POST volumes/{volume}/shares/{name}/preview", Role.Administrator, "share set", "Preview a change of its people")
+        new Route("POST volumes/{volume}/shares/{name}/preview", Role.Administrator, "share set", "Preview a change of its ACL")
         {
             Body = typeof(ShareUpdate),
         }.Unaudited().Answers(PreviewAsync),
         new Route("GET volumes/{volume}/unenforced?name", Role.Administrator, "share enforce", "List the shares whose list is not a limit")
             .Answers(call => call.Operations.ShareLists.ListUnenforcedAsync(call.RequireServedVolume(), call["name"], call.Aborted)),
-        new Route("POST volumes/{volume}/shares/{name}/enforce", Role.Administrator, "share enforce", "Make the list of a share a limit")
+        new Route("POST volumes/{volume}/shares/{name}/enforce", Role.Administrator, "share enforce", "Make the ACL of a share a limit")
             .Answers(call => call.Operations.ShareLists.EnforceAsync(call.RequireServedVolume(), call["name"], call.Aborted)),
         new Route("POST volumes/{volume}/import", Role.Administrator, "import", "Make the shares and exports of another server")
         {

@@ -108,14 +108,14 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         return new Step(path, level, access.Granted.HasFlag(AccessRights.Lookup), reason);
     }
 
-    // Null unless the inode itself gives more than the list of its share.
+    // Null unless the inode itself gives more than the ACL of its share.
     private string? ExplainLimit(InodeId inode)
     {
         var reading = tree.Security.FindRefusing(inode, caller, Permissions.Read);
         if ((reading ?? tree.Security.FindRefusing(inode, caller, Permissions.Write)) is not { } top) return null;
 
         var verb = reading is null ? "write" : "read";
-        return $"nobody gets more than the list of {tree.Paths.TextOf(top)} gives, which does not let {Name} {verb}";
+        return $"nobody gets more than the ACL of {tree.Paths.TextOf(top)} gives, which does not let {Name} {verb}";
     }
 
     // In the order of acl(5): the first class of entries that matches decides.
@@ -123,7 +123,7 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
     {
         if (caller.Uid == owner) return $"{Name} is the owner, who {Verb(list.OwnerBits)}";
         if (list.Find(Trustee.User(caller.Uid)) is not null)
-            return $"the list has an entry for {Name}, which counts before those of groups";
+            return $"the ACL has an entry for {Name}, which counts before those of groups";
 
         var groups = list.Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group && caller.IsMember(entry.Trustee.Id)).ToList();
         if (groups.Count > 0 && groups.MaxBy(entry => Grant.LevelOf(entry.Bits)) is var (group, bits))
@@ -131,7 +131,7 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
 
         var others = list.Find(Trustee.Everyone)!.Value;
         return others == 0 || caller.MustBeNamed
-            ? $"the list has neither {Name} nor one of their groups{Unnamed}"
+            ? $"the ACL has neither {Name} nor one of their groups{Unnamed}"
             : $"everyone {Verb(others)}";
     }
 

@@ -12,7 +12,7 @@ namespace Gateway.Administration.Operations.Grants;
 /// <param name="users">All that have an account here.</param>
 internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees trustees, IReadOnlyList<Caller> users)
 {
-    /// <param name="goesOn">False ends the search for own lists.</param>
+    /// <param name="goesOn">False ends the search for own ACLs.</param>
     public AccessPreview Run(Func<bool> goesOn, CancellationToken cancellation)
     {
         var surveyed = tree.Grants.Survey(job, users);
@@ -22,7 +22,7 @@ internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees 
         var preview = new AccessPreview
         {
             Shifts = [.. ListShifts(before.ToList(tree.Sids), after.ToList(tree.Sids))],
-            Warnings = [.. ListIneffective(), .. liftsLimit ? [$"what is in {job.Path} can then give more than its list"] : (string[])[]],
+            Warnings = [.. ListIneffective(), .. liftsLimit ? [$"what is in {job.Path} can then give more than its ACL"] : (string[])[]],
         };
         if (!job.IsRecursive || job is not ({ Replaces: true } or { Source: not null, Grants: [] })) return preview;
 
@@ -65,7 +65,7 @@ internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees 
             if (!meant.Any(user => list.LevelOf(user) < level)) continue;
 
             var who = (trustee.Kind == TrusteeKind.User ? "" : "members of ") + trustees.NameOf(trustee);
-            yield return $"the list of {tree.Paths.TextOf(limit)} gives {who} less, and nobody gets more below it";
+            yield return $"the ACL of {tree.Paths.TextOf(limit)} gives {who} less, and nobody gets more below it";
         }
     }
 }

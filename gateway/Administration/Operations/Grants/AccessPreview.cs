@@ -11,10 +11,10 @@ internal sealed record AccessPreview
     /// <summary>The first twenty of those.</summary>
     public IReadOnlyList<string> OwnLists { get; init; } = [];
 
-    /// <summary>The number of files and directories below that would lose their own list. What is in them does not count.</summary>
+    /// <summary>The number of files and directories below that would lose their own ACL. What is in them does not count.</summary>
     public long OwnListCount { get; init; }
 
-    /// <summary>False if the search took too long, so there may be more own lists.</summary>
+    /// <summary>False if the search took too long, so there may be more own ACLs.</summary>
     public bool IsComplete { get; init; } = true;
 
     /// <summary>The shares of this directory, whose list would be replaced.</summary>

@@ -25,15 +25,15 @@ internal sealed record PermissionChange
     public string? Owner { get; init; }
 
     /// <summary>
-    /// Removes all who are not named, and with recursive the own lists below. Root gets a directory unless an owner is named.
+    /// Removes all who are not named, and with recursive the own ACLs below. Root gets a directory unless an owner is named.
     /// </summary>
     public bool Replace { get; init; }
 
-    /// <summary>It drops its own list and follows its parent again, with all that follows it. Not with names or an owner.</summary>
+    /// <summary>It drops its own ACL and follows its parent again, with all that follows it. Not with names or an owner.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Inherit { get; init; }
 
-    /// <summary>Also everything below, except other shares. Nobody is added to what has its own list.</summary>
+    /// <summary>Also everything below, except other shares. Nobody is added to what has its own ACL.</summary>
     public bool Recursive { get; init; }
 
     /// <summary>Confirms a recursive change in a volume without history.</summary>

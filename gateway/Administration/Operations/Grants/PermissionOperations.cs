@@ -83,13 +83,13 @@ internal sealed class PermissionOperations(GatewayParts gateway)
         if (change.Inherit == (grants.Count > 0 || owner is not null))
         {
             throw OperationException.Invalid(change.Inherit
-                ? "what follows its parent has the list of that: name nobody, and no owner"
+                ? "what follows its parent has the ACL of that: name nobody, and no owner"
                 : "nothing to change: name a user or group, or an owner");
         }
 
         var (tree, job) = await PlanAsync(volume, path, change.Recursive || change.Inherit, cancellation);
         if (change.Inherit && (job.Top == tree.Root || SharesAt(volume, job.Path).Any()))
-            throw OperationException.Conflict($"{job.Path} is the directory of a share, which has its own list", "remove the share first");
+            throw OperationException.Conflict($"{job.Path} is the directory of a share, which has its own ACL", "remove the share first");
         if (job.IsRecursive && !change.WithoutUndo) RequireUndo(tree, volume);
 
         job = job with { Grants = grants, Owner = owner, Replaces = change.Replace, Inherits = change.Inherit };

@@ -17,7 +17,7 @@ internal sealed record PermissionReport(
     string Path, InodeType Type, string Owner, AccessLevel OwnerAccess, string Group, string Mode, IReadOnlyList<PermissionEntry> Entries,
     IReadOnlyList<string>? WindowsEntries)
 {
-    /// <summary>True if it follows its parent, false if it has its own list. Null if no change has decided that yet.</summary>
+    /// <summary>True if it follows its parent, false if it has its own ACL. Null if no change has decided that yet.</summary>
     public bool? Follows { get; init; }
 
     /// <summary>The nearest directory whose list nobody exceeds here, which may be this one. Null if there is none.</summary>

@@ -47,7 +47,7 @@ internal sealed class ImportedFolders(
         var change = ToChange(item);
         if (hasContent) return await LimitAsync(item, change, found.Attributes.Inode, forced);
 
-        item.Notes.Add($"/{directory} has no files yet; copying them with their permissions would replace its list, so copy them first");
+        item.Notes.Add($"/{directory} has no files yet; copying them with their permissions would replace its ACL, so copy them first");
         return new FolderPlan(change, ShouldLimit(item, isWhole: true));
     }
 
@@ -118,7 +118,7 @@ internal sealed class ImportedFolders(
             return true;
         }
 
-        if (other is not null && !item.HasPeople) item.Notes.Add($"the list of the share {other.Name} applies to it too");
+        if (other is not null && !item.HasPeople) item.Notes.Add($"the ACL of the share {other.Name} applies to it too");
         var holder = other?.Name ?? existing.FirstOrDefault(share => share.Directory == directory)?.Name;
         if (!item.HasPeople || (holder is null && directory.Length > 0)) return false;
 
@@ -138,7 +138,7 @@ internal sealed class ImportedFolders(
         }
 
         var lowered = await LowerAsync(item, change, directory, forced);
-        item.Notes.Add("the list replaces the permissions of the folder itself, and applies to NFS too");
+        item.Notes.Add("the ACL replaces the permissions of the folder itself, and applies to NFS too");
         if (item.Share.PerUser) item.Notes.Add("the folders in it are closed to all but their owners");
 
         var isWhole = lowered.Write.Count == change.Write.Count && lowered.Read.Count == change.Read.Count;
@@ -152,7 +152,7 @@ internal sealed class ImportedFolders(
         var inner = served.Where(other => other.StartsWith(item.Share.Directory + "/", StringComparison.Ordinal)).Order().ToList();
         if (!HasReaders(item)) return isWhole && inner.Count == 0 && !(item.Share.ReadOnly && IsWritten(item.Share.Directory));
 
-        item.Notes.AddRange(inner.Select(other => $"its list also limits /{other}, unless that is a share with a limit of its own"));
+        item.Notes.AddRange(inner.Select(other => $"its ACL also limits /{other}, unless that is a share with a limit of its own"));
         return true;
     }
 

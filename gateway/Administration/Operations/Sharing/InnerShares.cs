@@ -21,7 +21,7 @@ internal sealed class InnerShares(GatewayParts gateway, string volume, FileTree 
             var root = await RootWalk.FindAsync(tree, PathNames.Split(directory), cancellation);
             if (root.Status == FileStatus.Unavailable) FileErrors.Require(root.Status, directory);
             if (root.Status == FileStatus.Ok && root.Tree == tree && tree.Security.FindLimit(root.Inode) == around)
-                warnings.Add($"the list of {job.Path} will also limit the {name}, which is in it");
+                warnings.Add($"the ACL of {job.Path} will also limit the {name}, which is in it");
         }
 
         return warnings;

@@ -28,7 +28,7 @@ internal sealed class ShareListOperations(GatewayParts gateway)
             : preview;
     }
 
-    /// <summary>Changes the list of a share together with its options.</summary>
+    /// <summary>Changes the ACL of a share together with its options.</summary>
     /// <remarks>Guests need both their entry and their option. So if this ends between the two, they have what both allow.</remarks>
     /// <param name="change">That of the options. It may be called several times.</param>
     public async Task<ShareUpdated> UpdateAsync(
@@ -39,7 +39,7 @@ internal sealed class ShareListOperations(GatewayParts gateway)
         var (result, removed, warnings) = await _shares.ChangeAsync(name, one => update.ApplyTo(change(one)), CancellationToken.None);
         string[] unlimited = result.PerUser || tree.Security.Find(job.Top.Number) is not { Limit: ShareLimit.None }
             ? []
-            : ["folders in it can give more than its list; nasgate share enforce ends that"];
+            : ["folders in it can give more than its ACL; nasgate share enforce ends that"];
         return new ShareUpdated(result, removed, [.. warnings, .. unlimited], done);
     }
 
@@ -64,14 +64,14 @@ internal sealed class ShareListOperations(GatewayParts gateway)
             var paths = wider.First.Select(one => new WiderPath(one.Path, NameOf(one.Detail, trustees)));
             var warnings = await new InnerShares(gateway, volume, tree).WarnAsync(job, cancellation);
             if (top.Uid != 0)
-                warnings.Add($"root gets {job.Path} from {trustees.NameOf(Trustee.User(top.Uid))}, so that its list applies");
+                warnings.Add($"root gets {job.Path} from {trustees.NameOf(Trustee.User(top.Uid))}, so that its ACL applies");
             found.Add(new UnenforcedShare(share.Name, [.. paths], wider.Count, wider.IsComplete, warnings));
         }
 
         return new UnenforcedShares(found);
     }
 
-    /// <summary>Makes the list of a share a limit, and stores what follows it. No list changes, but root gets the top.</summary>
+    /// <summary>Makes the ACL of a share a limit, and stores what follows it. No list changes, but root gets the top.</summary>
     public async Task<PermissionJobReport> EnforceAsync(string volume, string name, CancellationToken cancellation)
     {
         var share = await FindAsync(volume, name, cancellation);
@@ -87,7 +87,7 @@ internal sealed class ShareListOperations(GatewayParts gateway)
         if (share.Directory.Length == 0)
         {
             throw new OperationException(
-                ErrorCode.Invalid, $"share {share.Name} is a whole volume", "name people for its directories, with nasgate share add");
+                ErrorCode.Invalid, $"share {share.Name} is a whole volume", "name users for its directories, with nasgate share add");
         }
     }
 

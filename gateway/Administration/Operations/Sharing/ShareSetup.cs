@@ -29,7 +29,7 @@ internal sealed class ShareSetup
         if (directory.Length == 0 && name.Length > 0)
         {
             throw new OperationException(
-                ErrorCode.Invalid, "people are named for a directory, not for the whole volume", "see nasgate permission set");
+                ErrorCode.Invalid, "users are named for a directory, not for the whole volume", "see nasgate permission set");
         }
 
         (_gateway, _shares, _permissions, _asked, _cancellation) = (gateway, new(gateway), new(gateway), asked, cancellation);
@@ -147,7 +147,7 @@ internal sealed class ShareSetup
 
         // The folder of a removed share still has its list, and a replacement would open the private folders in it.
         var option = $"--directory {ShellWord.Quote(stored[1..])}";
-        var keeping = $"to share it with the list that it has, run: {FormatPlainAdd(option)}; ";
+        var keeping = $"to share it with the ACL that it has, run: {FormatPlainAdd(option)}; ";
         var hasList = !_share.PerUser && tree.Security.Find(found.Inode.Number)?.Limit == ShareLimit.ByList;
         throw OperationException.Conflict(
             $"the directory {stored} exists", $"{(hasList ? keeping : "")}to share it and replace its permissions, name it: {option}");

@@ -4,7 +4,7 @@ using Gateway.Settings;
 
 namespace Gateway.Administration.Operations.Sharing;
 
-/// <summary>A change of the people of a share. The lists are those of a <see cref="PermissionChange"/>.</summary>
+/// <summary>A change of the ACL of a share. The lists are those of a <see cref="PermissionChange"/>.</summary>
 internal sealed record ShareUpdate
 {
     private const string GuestsName = "user:65534";

@@ -3,7 +3,7 @@ namespace Gateway.Administration.Operations.Sharing;
 /// <summary>A share whose list does not limit what is in it (ADR 56).</summary>
 /// <param name="Share">The name of the share.</param>
 /// <param name="Wider">
-/// The first twenty files and directories that give somebody more than the list of the share. What is in them does not count.
+/// The first twenty files and directories that give somebody more than the ACL of the share. What is in them does not count.
 /// </param>
 /// <param name="WiderCount">The number of all of those. What is in them does not count.</param>
 /// <param name="IsComplete">False if the search took too long, so there may be more.</param>

@@ -10,7 +10,7 @@ namespace Gateway.Cluster.Machines.Etcd;
 /// <param name="patience">How long the presence of a stopped machine may stay.</param>
 internal sealed class Deposition(EtcdSite site, EtcdSurveyor surveyor, TimeSpan patience, ILogger logger)
 {
-    /// <summary>Returns why nothing is left to do, for good. Null while none of the members at these client URLs has a majority.</summary>
+    /// <summary>Returns why nothing will ever be left to do. Null while none of the members at these client URLs has a majority.</summary>
     public async Task<string?> RunAsync(IReadOnlyList<string> urls, CancellationToken stop)
     {
         var statuses = await Task.WhenAll(urls.Select(url => surveyor.StatusAsync(url, stop)));

@@ -47,7 +47,7 @@ internal sealed class EtcdRound(
         {
             client.Use(site.EndpointsOf(_memory.Machines));
             throw new ControlPlaneException(
-                "a majority of its voters is unreachable. Start those machines; only if they are lost for good, see nasgate recover");
+                "a majority of its voters is unreachable. Start those machines; only if they are permanently lost, see nasgate recover");
         }
 
         _memory = survey.ToMemory();

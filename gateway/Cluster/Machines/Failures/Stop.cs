@@ -1,6 +1,6 @@
 namespace Gateway.Cluster.Machines.Failures;
 
-/// <summary>Why the drive would stop accepting writes.</summary>
+/// <summary>Why files would be unavailable accepting writes.</summary>
 /// <param name="Volume">Empty for etcd.</param>
 internal sealed record Stop(StopCause Cause, string Volume = "")
 {

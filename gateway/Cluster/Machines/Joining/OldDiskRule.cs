@@ -7,7 +7,7 @@ namespace Gateway.Cluster.Machines.Joining;
 /// </summary>
 internal static class OldDiskRule
 {
-    private const string WayOut = "If that content is lost for good, join again with --accept-loss";
+    private const string WayOut = "If that content is permanently lost, join again with --accept-loss";
 
     /// <summary>Null if the owners of all volumes on the machine show that they can do without it. A lasting need comes first.</summary>
     /// <param name="acceptsLoss">An administrator gives up the content that only the old disk has. That never covers its vote.</param>
@@ -29,7 +29,7 @@ internal static class OldDiskRule
             ? NotYet($"nodes of volume {volume} are slow to answer")
             : new OldDiskNeed(
                 $"volume {volume} has no majority without the old disk of {former.Name}: start the machines that are offline, "
-                + "and see nasgate status for failed disks; if they are lost for good, see nasgate recover",
+                + "and see nasgate status for failed disks; if they are permanently lost, see nasgate recover",
                 IsTemporary: false);
     }
 

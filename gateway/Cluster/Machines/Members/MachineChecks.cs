@@ -4,7 +4,7 @@ using Gateway.Replication.Quorum;
 
 namespace Gateway.Cluster.Machines.Members;
 
-/// <summary>Decides whether the cluster can do without a machine, for a while or for good.</summary>
+/// <summary>Decides whether the cluster can do without a machine, for a while or permanently.</summary>
 internal sealed class MachineChecks(MachineSurvey survey)
 {
     private MachineView View => survey.View;
@@ -20,7 +20,7 @@ internal sealed class MachineChecks(MachineSurvey survey)
         if (new MachineTolerance(survey).FindStopWithout([machine.Name, .. resting]) is not { } stop) return;
 
         throw OperationException.Conflict(
-            $"the drive would stop without {machine.Name}: {stop}",
+            $"files would be unavailable without {machine.Name}: {stop}",
             resting.Count > 0 ? $"end the maintenance of {resting[0]} first" : "see nasgate machine list");
     }
 
@@ -70,7 +70,7 @@ internal sealed class MachineChecks(MachineSurvey survey)
         {
             throw Refuse(
                 machine, $"volume {volume} is not being served",
-                "start the machines that are offline; if they are lost for good, see nasgate recover");
+                "start the machines that are offline; if they are permanently lost, see nasgate recover");
         }
 
         if ((record.IsJoint || record.WantedMembers is not null) && !record.IsAutomatic)

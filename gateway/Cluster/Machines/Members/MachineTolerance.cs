@@ -6,7 +6,7 @@ namespace Gateway.Cluster.Machines.Members;
 /// <summary>Says which machines the cluster could lose now, and what would improve that.</summary>
 internal sealed class MachineTolerance
 {
-    public const string Alone = "1 machine: its loss stops the drive. Add another: nasgate invite";
+    public const string Alone = "1 machine: its loss makes files unavailable. Add another: nasgate invite";
 
     private readonly MachineSurvey _survey;
     private readonly ClusterFacts _facts;
@@ -25,13 +25,13 @@ internal sealed class MachineTolerance
     /// <summary>How many more machines may fail, whichever they are.</summary>
     public int Failures => _failures ??= _survey.Unreported is null ? _rule.CountFailures() : 0;
 
-    /// <summary>The machines of which the loss of any one stops the drive. All that run, if nothing can be promised.</summary>
+    /// <summary>The machines of which the loss of any one makes files unavailable. All that run, if nothing can be promised.</summary>
     public IReadOnlyList<string> Vital => field ??= _survey.Unreported is null ? _rule.FindVital() : _facts.Machines;
 
     public static string List(IReadOnlyList<string> names, string word) =>
         names.Count < 2 ? string.Concat(names) : $"{string.Join(", ", names.SkipLast(1))} {word} {names[^1]}";
 
-    /// <summary>Returns why the drive would stop without these machines and those that are offline; null if it would not.</summary>
+    /// <summary>Returns why files would be unavailable without these machines and those that are offline; null if it would not.</summary>
     /// <remarks>Space is left out if it is short anyway: a full cluster must be able to get larger disks, one machine at a time.</remarks>
     public string? FindStopWithout(IReadOnlyCollection<string> lost) =>
         (_rule.FindStop() is { Cause: StopCause.Space } ? new FailureRule(_facts.WithRoom()) : _rule).FindStop(lost)?.ToString();
@@ -49,7 +49,8 @@ internal sealed class MachineTolerance
 
         return _rule.FindStop() is { } stop
             ? $"{count}: {Describe(stop)}. {advice.For(stop)}"
-            : $"{count}: the loss of {List(Vital, "or")} stops the drive. {advice.For(Vital.Count == 0 ? null : _rule.FindStop(Vital[0]))}";
+            : $"{count}: the loss of {List(Vital, "or")} makes files unavailable. "
+                + advice.For(Vital.Count == 0 ? null : _rule.FindStop(Vital[0]));
     }
 
     private string DescribeUnreported(string volume, ToleranceAdvice advice, List<string> offline)
@@ -57,8 +58,8 @@ internal sealed class MachineTolerance
         var next = offline.Count > 0 ? $" {advice.For(null)}" : "";
         var isUnserved = _survey.Reports.Any(report => report is { Role: not "owner", Owner: null });
         return isUnserved && !_survey.Etcd.HasQuorum
-                ? $"the drive is stopped, unless this machine is only cut off from the others.{next} {ToleranceAdvice.Recover}"
-            : isUnserved && _rule.FindStop() is { Cause: StopCause.Majority } ? $"the drive is stopped.{next}"
+                ? $"files are unavailable, unless this machine is only cut off from the others.{next} {ToleranceAdvice.Recover}"
+            : isUnserved && _rule.FindStop() is { Cause: StopCause.Majority } ? $"files are unavailable.{next}"
             : $"the state of volume {volume} is unknown, because no owner reports it.{next}";
     }
 
@@ -67,7 +68,7 @@ internal sealed class MachineTolerance
     {
         (StopCause.Etcd, _) when _survey.Etcd.IsFull => "etcd is full, so no volume can fail over",
         (StopCause.Etcd, _) when !_survey.Etcd.HasQuorum => "etcd has no majority, so no volume can fail over",
-        (StopCause.Majority or StopCause.Gateway, _) => "the drive is stopped",
+        (StopCause.Majority or StopCause.Gateway, _) => "files are unavailable",
         (StopCause.Nodes, _) => $"volume {stop.Volume} takes no new content",
         (StopCause.Content, { Layout: { IsCurrent: true, Survives: < 0 } }) => $"some files of volume {stop.Volume} may be unreadable",
         (StopCause.Space, { AvailableBytes: < VolumeFacts.RoomBytesMin }) => $"volume {stop.Volume} is full or nearly full",

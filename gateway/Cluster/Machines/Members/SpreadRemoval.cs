@@ -38,7 +38,7 @@ internal static class SpreadRemoval
             {
                 throw MachineChecks.Refuse(
                     machine, $"the machines that run may not have all content of volume {volume}",
-                    "start the machines that are offline; if content is lost for good, install them again, and join with --accept-loss");
+                    "start the machines that are offline; if content is permanently lost, install them again, and join with --accept-loss");
             }
         }
 

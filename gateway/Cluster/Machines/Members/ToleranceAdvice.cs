@@ -5,7 +5,7 @@ namespace Gateway.Cluster.Machines.Members;
 /// <summary>The next step for a cluster that tolerates no failure.</summary>
 internal sealed class ToleranceAdvice(MachineSurvey survey, ClusterFacts facts)
 {
-    public const string Recover = "If most machines are lost for good, stop this one and run nasgate recover";
+    public const string Recover = "If most machines are permanently lost, stop this one and run nasgate recover";
 
     private readonly List<MachineRecord> _machines = [.. survey.View.Machines.Where(machine => machine.State != MachineState.Joining)];
 

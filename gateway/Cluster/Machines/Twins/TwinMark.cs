@@ -1,7 +1,7 @@
 namespace Gateway.Cluster.Machines.Twins;
 
 /// <summary>
-/// The file <c>machine/twin</c>: this copy of the machine has yielded to another. That is for good, because it lacks what the other one
+/// The file <c>machine/twin</c>: this copy of the machine has yielded to another. That is permanently, because it lacks what the other one
 /// has promised and acknowledged since.
 /// </summary>
 internal static class TwinMark

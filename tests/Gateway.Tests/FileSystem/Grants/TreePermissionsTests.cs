@@ -106,7 +106,7 @@ public sealed class TreePermissionsTests : TreeFixture
         Assert.That((await RightsAsync(file, Bob), await RightsAsync(file, Alice)), Is.EqualTo((AccessRights.Read, Writes)));
         await RunAsync(new PermissionJob(file, "/f") { Grants = [BobWrites with { Level = null }] });
         Assert.That(
-            (await Tree.Security.ReadDescriptorAsync(file)).Descriptor!.Dacl, Is.EqualTo(new AccessControlList(entries[0], entries[1] with { Flags = AceFlags.None })), "It has its own list now.");
+            (await Tree.Security.ReadDescriptorAsync(file)).Descriptor!.Dacl, Is.EqualTo(new AccessControlList(entries[0], entries[1] with { Flags = AceFlags.None })), "It has its own ACL now.");
     }
 
     [Test]

@@ -154,7 +154,7 @@ internal sealed class AdministratorSteps(Office office, AccessCheck check)
 
     public List<Item> ChangeFolder() => Random.Pick(Plan.Folders.Where(one => one.Parent is not null)) is { } folder ? ChangeEntry(folder) : [];
 
-    /// <summary>Gives a file or folder its own list: mostly that of its parent without one entry.</summary>
+    /// <summary>Gives a file or folder its own ACL: mostly that of its parent without one entry.</summary>
     public List<Item> Close()
     {
         if (Random.Pick(Plan.Present.Where(one => one.Parent is not null), one => one.IsFolder) is not { } item) return [];

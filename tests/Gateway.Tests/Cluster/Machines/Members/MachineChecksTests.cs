@@ -5,7 +5,7 @@ namespace Gateway.Tests.Cluster.Machines.Members;
 /// <summary>The notation is that of <see cref="Sketch"/>.</summary>
 public sealed class MachineChecksTests
 {
-    private const string Two = "2 machines: the loss of a or b stops the drive. Add a third; a small one will do.";
+    private const string Two = "2 machines: the loss of a or b makes files unavailable. Add a third; a small one will do.";
 
     [TestCase("a1 b c d", "n1 b c", "a b c", "c", "Volume files will be stored on a, b, d. 3 machines: tolerates 1 failure.")]
     [TestCase("a1 b c! w", "n1 b c", "a b c", "c", "Volume files will be stored on a, b. 3 machines: tolerates 1 failure.")]
@@ -15,7 +15,7 @@ public sealed class MachineChecksTests
     [TestCase("a2 b!", "n1 n2 b", "a", "b", $"Volume files will be stored on a only. {MachineTolerance.Alone}")]
     [TestCase(
         "a1 b! w", "n1 b w", "a b w", "b",
-        "Volume files will be stored on a only. 2 machines: the loss of a stops the drive. Add a machine that is not a witness.")]
+        "Volume files will be stored on a only. 2 machines: the loss of a makes files unavailable. Add a machine that is not a witness.")]
     [TestCase("a1 b c d!", "n1 b c", "a b c", "d", "3 machines: tolerates 1 failure.")]
     [TestCase("a3 b+!", "n1 n2 n3", "a", "b", MachineTolerance.Alone)]
     [TestCase("a3", "n1 n2 n3", "a", "a", "cannot remove a: no other machine stores files")]
@@ -53,7 +53,7 @@ public sealed class MachineChecksTests
         var survey = new SketchedCluster(machines, members, voters).Survey();
         Assert.That(
             () => new MachineChecks(survey).RequireSurvivalWithout(survey.View.Find(name)!),
-            stop.Length == 0 ? Throws.Nothing : Throws.Exception.With.Message.EqualTo($"the drive would stop without {name}: {stop}"));
+            stop.Length == 0 ? Throws.Nothing : Throws.Exception.With.Message.EqualTo($"files would be unavailable without {name}: {stop}"));
     }
 
     private static string Plan(SketchedCluster cluster, string name)

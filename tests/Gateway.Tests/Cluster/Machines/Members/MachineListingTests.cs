@@ -9,23 +9,23 @@ namespace Gateway.Tests.Cluster.Machines.Members;
 /// <summary>What the administrator is told. The notation is that of <see cref="Sketch"/>.</summary>
 public sealed class MachineListingTests
 {
-    [TestCase("a3", "n1 n2 n3", "a", "1 machine: its loss stops the drive. Add another: nasgate invite")]
-    [TestCase("a3 b+", "n1 n2 n3", "a", "1 machine: its loss stops the drive. Add another: nasgate invite")]
-    [TestCase("a2 b", "n1 n2 b", "a", "2 machines: the loss of a stops the drive. Add a third; a small one will do.")]
-    [TestCase("a1 b", "n1 b", "a", "2 machines: the loss of a or b stops the drive. Add a third; a small one will do.")]
-    [TestCase("a2 w", "n1 n2 w", "a", "2 machines: the loss of a stops the drive. Add a machine that is not a witness.")]
-    [TestCase("a2 w1 w2", "n1 n2 w1", "a w1 w2", "3 machines: the loss of a stops the drive. Add a machine that is not a witness.")]
+    [TestCase("a3", "n1 n2 n3", "a", "1 machine: its loss makes files unavailable. Add another: nasgate invite")]
+    [TestCase("a3 b+", "n1 n2 n3", "a", "1 machine: its loss makes files unavailable. Add another: nasgate invite")]
+    [TestCase("a2 b", "n1 n2 b", "a", "2 machines: the loss of a makes files unavailable. Add a third; a small one will do.")]
+    [TestCase("a1 b", "n1 b", "a", "2 machines: the loss of a or b makes files unavailable. Add a third; a small one will do.")]
+    [TestCase("a2 w", "n1 n2 w", "a", "2 machines: the loss of a makes files unavailable. Add a machine that is not a witness.")]
+    [TestCase("a2 w1 w2", "n1 n2 w1", "a w1 w2", "3 machines: the loss of a makes files unavailable. Add a machine that is not a witness.")]
     [TestCase("a1 b c", "n1 b c", "a b c", "3 machines: tolerates 1 failure.")]
     [TestCase("a1 b w", "n1 b w", "a b w", "3 machines: tolerates 1 failure.")]
     [TestCase("a1 b c d!", "n1 b c", "a b c", "4 machines, d offline: tolerates 1 failure.")]
-    [TestCase("a1 b c d!", "n1 b c", "a b d", "4 machines, d offline: the loss of a or b stops the drive. Start d again. If it is dead, run nasgate machine remove d.")]
-    [TestCase("a1 b c", "n1 b c", "a", "3 machines: the loss of a stops the drive. etcd does not have three working voters yet; that may take a minute.")]
-    [TestCase("a2 b c", "n1 n2 b", "a b c", "3 machines: the loss of a stops the drive. Volume files is being copied.")]
-    [TestCase("a2 b c~", "n1 n2 b", "a b c", "3 machines: the loss of a stops the drive. Volume files gets a copy on c after its maintenance.")]
-    [TestCase("a1 b c!", "n1 b c", "a b c", "3 machines, c offline: the loss of a or b stops the drive. Start c again. If it is dead, add a machine with nasgate invite, then run nasgate machine remove c.")]
-    [TestCase("a1 b c", "n1 b c!", "a b c", "3 machines, c offline: the loss of a or b stops the drive. Start c again. If it is dead, add a machine with nasgate invite, then run nasgate machine remove c.")]
-    [TestCase("a1 b!", "n1 b", "a", "2 machines, b offline: the drive is stopped. Start b again.")]
-    [TestCase("a1 b! c!", "n1 b c", "a b c", "3 machines, b and c offline: the drive is stopped. Start b and c again.")]
+    [TestCase("a1 b c d!", "n1 b c", "a b d", "4 machines, d offline: the loss of a or b makes files unavailable. Start d again. If it is dead, run nasgate machine remove d.")]
+    [TestCase("a1 b c", "n1 b c", "a", "3 machines: the loss of a makes files unavailable. etcd does not have three working voters yet; that may take a minute.")]
+    [TestCase("a2 b c", "n1 n2 b", "a b c", "3 machines: the loss of a makes files unavailable. Volume files is being copied.")]
+    [TestCase("a2 b c~", "n1 n2 b", "a b c", "3 machines: the loss of a makes files unavailable. Volume files gets a copy on c after its maintenance.")]
+    [TestCase("a1 b c!", "n1 b c", "a b c", "3 machines, c offline: the loss of a or b makes files unavailable. Start c again. If it is dead, add a machine with nasgate invite, then run nasgate machine remove c.")]
+    [TestCase("a1 b c", "n1 b c!", "a b c", "3 machines, c offline: the loss of a or b makes files unavailable. Start c again. If it is dead, add a machine with nasgate invite, then run nasgate machine remove c.")]
+    [TestCase("a1 b!", "n1 b", "a", "2 machines, b offline: files are unavailable. Start b again.")]
+    [TestCase("a1 b! c!", "n1 b c", "a b c", "3 machines, b and c offline: files are unavailable. Start b and c again.")]
     [TestCase("a1 b c d! e!", "n1 b c", "a d e", "5 machines, d and e offline: etcd has no majority, so no volume can fail over. Start d and e again.")]
     [TestCase("a1 b c d e", "n1 b c d e", "a b c", "5 machines: tolerates 1 failure.")]
     public void The_summary_counts_machines(string machines, string members, string voters, string summary)
@@ -48,7 +48,7 @@ public sealed class MachineListingTests
         Assert.That(List(new SketchedCluster("a1 b c", "n1 b c", "a b c") { Behind = "b" }).Tolerates, Is.EqualTo(1));
         Assert.That(
             List(new SketchedCluster("a1 b w", "n1 b w", "a b w") { Behind = "b" }).Summary,
-            Is.EqualTo("3 machines: the loss of a stops the drive. Volume files is being copied."));
+            Is.EqualTo("3 machines: the loss of a makes files unavailable. Volume files is being copied."));
     }
 
     [Test]
@@ -58,10 +58,10 @@ public sealed class MachineListingTests
         Assert.That((list.Tolerates, list.Summary), Is.EqualTo((2, "5 machines: tolerates 2 failures.")));
     }
 
-    [TestCase("nearly full", "the loss of a or b stops the drive. The data disk of c is nearly full.", "caughtUp", "LittleRoom:files/c")]
-    [TestCase("full", "the loss of a or b stops the drive. The data disk of c is nearly full.", "full", "NodeAway:files/c")]
-    [TestCase("behind", "the loss of a or b stops the drive. Node c of volume files is catching up.", "copying", "Owed:files/c")]
-    [TestCase("failed", "the loss of a or b stops the drive. The data disk of c has failed.", "failed", "NodeAway:files/c")]
+    [TestCase("nearly full", "the loss of a or b makes files unavailable. The data disk of c is nearly full.", "caughtUp", "LittleRoom:files/c")]
+    [TestCase("full", "the loss of a or b makes files unavailable. The data disk of c is nearly full.", "full", "NodeAway:files/c")]
+    [TestCase("behind", "the loss of a or b makes files unavailable. Node c of volume files is catching up.", "copying", "Owed:files/c")]
+    [TestCase("failed", "the loss of a or b makes files unavailable. The data disk of c has failed.", "failed", "NodeAway:files/c")]
     public void A_node_that_cannot_take_a_write_does_not_count(string fault, string summary, string copy, string alert)
     {
         var survey = With("a1 b c", "c", node => fault switch
@@ -79,7 +79,7 @@ public sealed class MachineListingTests
     [Test]
     public void A_node_that_came_back_is_not_complete_until_its_slices_are_compared() => Assert.That(
         List(With("a1 b w", "b", node => node with { IsUnchecked = true }).Ask()).Summary,
-        Is.EqualTo("3 machines: the loss of a stops the drive. Volume files is being copied."));
+        Is.EqualTo("3 machines: the loss of a makes files unavailable. Volume files is being copied."));
 
     [TestCase("address", "Gateway b cannot hold the service address.")]
     [TestCase("rows", "Gateway b is not ready to take over yet.")]
@@ -97,7 +97,7 @@ public sealed class MachineListingTests
             "link" => status with { Volumes = [Without(status.Volumes[0], "w")] },
             _ => null,
         });
-        Assert.That(List(survey).Summary, Is.EqualTo($"3 machines: the loss of a stops the drive. {advice}"));
+        Assert.That(List(survey).Summary, Is.EqualTo($"3 machines: the loss of a makes files unavailable. {advice}"));
     }
 
     [Test]
@@ -115,7 +115,7 @@ public sealed class MachineListingTests
         var own = Without(before.Reports[0], "n1", "n2") with { Role = "standby", Gateway = "b", Owner = null };
         var survey = before with { Reports = [own], Etcd = before.Etcd with { HasQuorum = false } };
         var list = List(survey with { Gateways = new Dictionary<string, StatusReport> { ["b"] = SketchedCluster.StatusOf([own]) } });
-        Assert.That(list.Summary, Is.EqualTo($"2 machines, a offline: the drive is stopped, unless this machine is only cut off from the others. Start a again. {ToleranceAdvice.Recover}"));
+        Assert.That(list.Summary, Is.EqualTo($"2 machines, a offline: files are unavailable, unless this machine is only cut off from the others. Start a again. {ToleranceAdvice.Recover}"));
         Assert.That(AlertsOf(survey).Select(alert => alert.Id), Is.EqualTo(["NobodyServes:files", "Unreachable:a"]));
         Assert.That(AlertsOf(survey)[0].Advice, Does.StartWith("Start a again."));
         Assert.That(AlertsOf(survey)[1].Advice, Does.Contain("nasgate recover").And.Not.Contain("machine remove"));
@@ -148,7 +148,7 @@ public sealed class MachineListingTests
         var survey = With("a1 b w", "w", one => one with { State = node }).Ask();
         var disks = new Dictionary<string, IReadOnlyList<FailedDisk>> { ["w"] = [new FailedDisk("/data", FailedDisk.Hanging, "hangs")] };
         var list = List(survey with { View = survey.View with { FailedDisks = disks } });
-        Assert.That(list.Summary, Is.EqualTo("3 machines: the loss of a or b stops the drive. On w, the disk /data hangs."));
+        Assert.That(list.Summary, Is.EqualTo("3 machines: the loss of a or b makes files unavailable. On w, the disk /data hangs."));
         Assert.That((list.Machines[2].IsUp, list.Machines[2].Problem), Is.EqualTo((true, "On w, the disk /data hangs.")));
     }
 
@@ -159,7 +159,7 @@ public sealed class MachineListingTests
         var survey = new SketchedCluster("a1 b w!", "n1 b w", "a b w").Ask();
         var machines = survey.View.Machines.Select(machine => machine.Witness ? machine with { CertificatesEnd = DateTimeOffset.UnixEpoch } : machine);
         survey = survey with { View = survey.View with { Machines = [.. machines] }, Now = DateTimeOffset.UnixEpoch.AddDays(days) };
-        Assert.That(List(survey).Summary, Is.EqualTo($"3 machines, w offline: the loss of a or b stops the drive. {advice}"));
+        Assert.That(List(survey).Summary, Is.EqualTo($"3 machines, w offline: the loss of a or b makes files unavailable. {advice}"));
         Assert.That(AlertsOf(survey).Single().Advice, Does.Contain(days > 0 ? "join again" : "Start w"));
     }
 
