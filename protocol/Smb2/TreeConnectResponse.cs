@@ -8,21 +8,9 @@ public enum ShareFlags : uint
 {
     /// <summary>MANUAL_CACHING: the client may keep files offline when its user says so.</summary>
     None = 0,
-    AutoCaching = 0x10,
-    VolumeDataSharingCaching = 0x20,
-    NoCaching = 0x30,
     Dfs = 0x1,
-    DfsRoot = 0x2,
-    RestrictExclusiveOpens = 0x100,
-    ForceSharedDelete = 0x200,
-    AllowNamespaceCaching = 0x400,
     AccessBasedDirectoryEnumeration = 0x800,
-    ForceLevel2Oplocks = 0x1000,
-    EnableHashV1 = 0x2000,
-    EnableHashV2 = 0x4000,
     EncryptData = 0x8000,
-    IdentityRemoting = 0x40000,
-    CompressData = 0x100000,
 }
 
 /// <summary>Capabilities of a TREE_CONNECT Response, MS-SMB2 2.2.10.</summary>
@@ -32,10 +20,6 @@ public enum ShareCapabilities : uint
     None = 0,
     Dfs = 0x8,
     ContinuousAvailability = 0x10,
-    ScaleOut = 0x20,
-    Cluster = 0x40,
-    Asymmetric = 0x80,
-    RedirectToOwner = 0x100,
 }
 
 /// <summary>SMB2 TREE_CONNECT Response, MS-SMB2 2.2.10.</summary>

@@ -4,8 +4,10 @@ using Gateway.Administration.Api.Resources;
 using Gateway.Administration.Api.Transport;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.Cluster.Alerts;
 using Gateway.Identity.Users;
 using Gateway.Settings;
+using Spectre.Console;
 
 namespace Gateway.Cli.Accounts;
 
@@ -42,7 +44,7 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
         var known = SavedLogin.Read(file) is { } earlier && earlier.Address == address ? earlier.Fingerprint : null;
         var given = parse.GetValue(_fingerprint)?.Replace(":", "", StringComparison.Ordinal).ToLowerInvariant();
         var clusterKey = given is null ? ReadClusterKey(parse) : null;
-        var login = await KeyTrust.EstablishAsync(new SavedLogin(address, given ?? known, null), clusterKey, stop);
+        var login = await EstablishTrustAsync(new SavedLogin(address, given ?? known, null), clusterKey, stop);
         if (parse.GetValue(_token)) login = login with { Token = WrittenText.ReadLine(Console.In)?.Trim() ?? "" };
 
         using var api = login.Open();
@@ -74,5 +76,39 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
         {
             return await api.AskAsync<Session>($"POST session", logon with { Otp = UserInput.ReadCode() }, stop);
         }
+    }
+
+    /// <summary>Asks the user if neither a certificate authority nor a known fingerprint vouches for the key.</summary>
+    /// <param name="clusterKey">A further fingerprint that is trusted, or null.</param>
+    private static async Task<SavedLogin> EstablishTrustAsync(SavedLogin login, string? clusterKey, CancellationToken stop)
+    {
+        string? shown = null;
+        using var api = login.Open(fingerprint => shown = fingerprint);
+        try
+        {
+            await api.AskAsync<Health>($"GET health", null, stop);
+            return login;
+        }
+        catch (Exception error) when (Failure.IsOfCall(error) && shown is not null)
+        {
+            if (shown != clusterKey) await ConfirmAsync(login, shown, stop);
+            return login with { Fingerprint = shown };
+        }
+    }
+
+    private static async Task ConfirmAsync(SavedLogin login, string shown, CancellationToken stop)
+    {
+        var fact =
+            $"the key of {login.Address} has the SHA-256 {shown}{(login.Fingerprint is null ? "" : ", which is not the expected one")}";
+        if (Console.IsInputRedirected || login.Fingerprint is not null)
+        {
+            throw new OperationException(
+                ErrorCode.Unauthenticated, $"{fact}; if nasgate console on the gateway prints the same, pass it with --fingerprint");
+        }
+
+        var prompts = Terminal.OpenForPrompts();
+        prompts.WriteLine(fact);
+        if (!await prompts.ConfirmAsync("Does nasgate console on the gateway print the same?", defaultValue: false, stop))
+            throw new OperationException(ErrorCode.Unauthenticated, "the key is not trusted");
     }
 }

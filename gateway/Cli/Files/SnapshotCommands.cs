@@ -2,6 +2,7 @@ using System.CommandLine;
 using Gateway.Administration.Operations.History;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.Cluster.Reports;
 using Gateway.FileSystem.History;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;
@@ -19,9 +20,17 @@ internal sealed class SnapshotCommands(Verbs verbs)
         Arity = ArgumentArity.ZeroOrOne,
     };
 
+    private readonly Option<ushort?> _hourly = Count("--hourly", "hours");
+    private readonly Option<ushort?> _daily = Count("--daily", "days");
+    private readonly Option<ushort?> _weekly = Count("--weekly", "weeks");
+    private readonly Option<ushort?> _monthly = Count("--monthly", "months");
+
+    private static (ushort Count, string Kind)[] CountsOf(ScheduleReport kept) =>
+        [(kept.Hourly, "hourly"), (kept.Daily, "daily"), (kept.Weekly, "weekly"), (kept.Monthly, "monthly")];
+
     public Command Snapshot() => new("snapshot", "Manage snapshots, which are kept regardless of the history's retention")
     {
-        Add(), List(), Show(), Remove(), new ScheduleCommand(verbs).Schedule(),
+        Add(), List(), Show(), Remove(), Schedule(),
     };
 
     private Command Add() => verbs.Make("add", "Take a snapshot", [_newName, verbs.Volume, verbs.Json], async run =>
@@ -84,5 +93,26 @@ internal sealed class SnapshotCommands(Verbs verbs)
 
         // Content that several snapshots share counts only in the total.
         console.Print($"total: {StatusTables.Size(answer.Bytes)}");
+    }
+
+    private static Option<ushort?> Count(string name, string of) =>
+        new(name) { Description = $"keep one snapshot for each of the last COUNT {of}", HelpName = "COUNT" };
+
+    private Command Schedule() => verbs.Make(
+        "schedule", "Show or change the schedule of automatic snapshots",
+        [_hourly, _daily, _weekly, _monthly, verbs.Volume, verbs.Json], ScheduleAsync);
+
+    private async Task ScheduleAsync(Invocation run)
+    {
+        var before = await run.AskAsync<ScheduleReport>($"GET volumes/{run.Volume}/schedule");
+        var change = new ScheduleChange(run.Get(_hourly), run.Get(_daily), run.Get(_weekly), run.Get(_monthly));
+        var kept = change == new ScheduleChange()
+            ? before
+            : await run.AskAsync<ScheduleReport>($"PUT volumes/{run.Volume}/schedule", change.ApplyTo(before));
+        var removed =
+            from pair in CountsOf(before).Zip(CountsOf(kept))
+            where pair.Second.Count < pair.First.Count
+            select $"removed: {pair.First.Count - pair.Second.Count} of {pair.First.Count} {pair.First.Kind} snapshots, the oldest";
+        run.Report(kept, [$"kept: {string.Join(", ", CountsOf(kept).Select(one => $"{one.Count} {one.Kind}"))} snapshots", .. removed]);
     }
 }

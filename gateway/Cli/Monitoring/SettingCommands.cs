@@ -3,13 +3,19 @@ using Gateway.Administration.Api;
 using Gateway.Administration.Api.Resources;
 using Gateway.Administration.Operations.Sharing;
 using Gateway.Cli.Calls;
+using Gateway.Cluster.Records;
 using Gateway.Identity.Users;
+using Gateway.Settings;
 
 namespace Gateway.Cli.Monitoring;
 
 /// <summary>The commands under <c>setting</c>.</summary>
 internal sealed class SettingCommands(Verbs verbs)
 {
+    private readonly Option<string> _format =
+        Verbs.Option<string>("--format", "json, teams, discord or google; chosen by the URL's host if omitted", "NAME")
+            .AcceptOnlyFromAmong([.. Enum.GetValues<WebhookFormat>().Select(format => ApiJson.NameOf(format))]);
+
     public Command Setting()
     {
         var any = Verbs.Argument(
@@ -22,7 +28,7 @@ internal sealed class SettingCommands(Verbs verbs)
             new Command("set", "Change a setting")
             {
                 new MailCommand(verbs).Make(),
-                new WebhookCommand(verbs).Make(),
+                SetWebhook(),
                 new SyslogCommand(verbs).Make(),
                 Switch("audit-reads", "Record reads in the audit trail too"),
                 SecondFactor(),
@@ -73,7 +79,7 @@ internal sealed class SettingCommands(Verbs verbs)
             "mail" => (all.Mail is not null, all.Mail, all.Mail is { } mail ? MailCommand.Describe(null, mail) : []),
             "syslog" => (all.Syslog is not null, all.Syslog, all.Syslog is { } syslog ? SyslogCommand.Describe(null, syslog) : []),
             "webhook" when all.WebhookHost is not null =>
-                (true, new { Host = all.WebhookHost, Format = all.WebhookFormat }, [WebhookCommand.Describe(all)]),
+                (true, new { Host = all.WebhookHost, Format = all.WebhookFormat }, [DescribeWebhook(all)]),
             "webhook" => Plain(false),
             "audit-reads" => Plain(all.AuditsReads),
             "network" => Plain(all.ServesNetwork),
@@ -121,4 +127,19 @@ internal sealed class SettingCommands(Verbs verbs)
     private static string Summarize(NfsReport? report) => report is null or { Clients: [], OtherExports: [] }
         ? "off"
         : string.Join(", ", report.Clients.Concat(report.OtherExports.Select(path => $"the clients of {path}")));
+
+    private static string DescribeWebhook(SettingsReport settings) =>
+        $"Alerts are posted to {settings.WebhookHost} in the format {ApiJson.NameOf(settings.WebhookFormat ?? WebhookFormat.Json)}.";
+
+    // The URL is not an argument, because it is a secret.
+    private Command SetWebhook() =>
+        verbs.Make("webhook", "Post alerts to a URL read from standard input", [_format, verbs.Json], SetWebhookAsync);
+
+    private async Task SetWebhookAsync(Invocation run)
+    {
+        WebhookFormat? format = run.Get(_format) is { } name ? Enum.Parse<WebhookFormat>(name, ignoreCase: true) : null;
+        await run.SendAsync($"PUT settings/webhook", new Webhook(WrittenText.ReadLine(Console.In)?.Trim() ?? "", format));
+        var now = await run.AskAsync<SettingsReport>($"GET settings");
+        run.Report(now, $"{DescribeWebhook(now)} To test it: {run.FormatCommand("alert test")}");
+    }
 }

@@ -222,7 +222,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         var waiter = new object();
         try
         {
-            return await NewVolumeNodes.FindAsync(_control, _resolver, cancellation) ?? await FindNodesAsync(volume, waiter, cancellation);
+            return await MemberChoice.FindNodesForNewVolumeAsync(_control, _resolver, cancellation) ?? await FindNodesAsync(volume, waiter, cancellation);
         }
         finally
         {

@@ -188,14 +188,6 @@ internal sealed class UserDirectory
         return made!;
     }
 
-    /// <exception cref="UserException">There is no such user.</exception>
-    public ValueTask SetPasswordAsync(string name, string password, CancellationToken cancellation) =>
-        ChangeAsync(name, new UserChange(password), cancellation);
-
-    /// <exception cref="UserException">There is no such user.</exception>
-    public ValueTask SetDisabledAsync(string name, bool disabled, CancellationToken cancellation) =>
-        ChangeAsync(name, new UserChange(Disabled: disabled), cancellation);
-
     /// <exception cref="UserException">There is no such user, a value is invalid, or no administrator would be left.</exception>
     public ValueTask ChangeAsync(string name, UserChange change, CancellationToken cancellation) => ChangeAsync(
         (users, _) =>

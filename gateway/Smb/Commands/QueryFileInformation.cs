@@ -2,8 +2,11 @@ using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Opens;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.Information;
+using Gateway.Smb.Names;
 using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
@@ -25,7 +28,7 @@ internal static class QueryFileInformation
         var shown = open.Show(described.Attributes);
         if (QueryFileClasses.HasName(informationClass))
         {
-            var name = await OpenNames.ShowAsync(file, informationClass, request.Aborted);
+            var name = await ShowNameAsync(file, informationClass, request.Aborted);
             if (name is null) return NtStatus.ObjectNameNotFound;
             WriteNamed(request, open, informationClass, shown, name);
         }
@@ -142,4 +145,29 @@ internal static class QueryFileInformation
         CurrentByteOffset = open.Queries.Position,
         Mode = open.Queries.Mode,
     };
+
+    /// <summary>Null when the name is gone.</summary>
+    private static async ValueTask<string?> ShowNameAsync(
+        Open open, FileInformationClass informationClass, CancellationToken cancellation)
+    {
+        if (informationClass == FileInformationClass.AlternateName) return Alternate(open);
+        if (await open.Names.PathAsync(cancellation) is not { } path) return null;
+
+        var shown = SmbPath.ToWire(path);
+        if (open.IsStream) shown += ":" + StreamNames.ToWire((await StoredStreamAsync(open, cancellation)).Span);
+
+        // MS-FSCC 2.4.30: relative to the share, without the leading separator that the other classes have (2.4.27).
+        return informationClass == FileInformationClass.NormalizedName ? shown : "\\" + shown;
+    }
+
+    /// <summary>The name as it is stored, because the client may have written it in another case.</summary>
+    private static async ValueTask<ReadOnlyMemory<byte>> StoredStreamAsync(Open open, CancellationToken cancellation)
+    {
+        var stream = await open.Tree.Streams.FindAsync(open.File, open.StreamName, cancellation);
+        return stream.Status == FileStatus.Ok ? stream.ActualName : open.StreamName;
+    }
+
+    /// <summary>The root has no name, and so no alternate name either.</summary>
+    private static string? Alternate(Open open) =>
+        open.Name.IsEmpty ? null : ShortName.Of(open.Name.Span) ?? SmbNames.ToWire(open.Name.Span);
 }

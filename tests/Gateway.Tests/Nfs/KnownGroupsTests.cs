@@ -60,9 +60,9 @@ public sealed class KnownGroupsTests : NfsFixture
         var team = await TeamAsync();
         using var client = await ConnectAsync(RpcCredentials.Sys(4000, 100, [], "client"));
         Assert.That((await client.AccessAsync(team, Writing)).Access, Is.EqualTo(Writing));
-        await _users.SetDisabledAsync("many", true, default);
+        await _users.ChangeAsync("many", new(Disabled: true), default);
         Assert.That((await client.AccessAsync(team, Writing)).Access, Is.EqualTo(Nfs3AccessBits.None), "disabled");
-        await _users.SetDisabledAsync("many", false, default);
+        await _users.ChangeAsync("many", new(Disabled: false), default);
         Assert.That((await client.AccessAsync(team, Writing)).Access, Is.EqualTo(Writing));
         await _users.RemoveAsync("many", default);
         Assert.That((await client.AccessAsync(team, Writing)).Access, Is.EqualTo(Nfs3AccessBits.None), "removed");

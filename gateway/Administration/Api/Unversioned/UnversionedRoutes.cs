@@ -1,4 +1,5 @@
 using Gateway.Administration.Operations;
+using Gateway.Administration.Operations.Volumes;
 using Gateway.Cluster.Reports;
 
 namespace Gateway.Administration.Api.Unversioned;
@@ -8,7 +9,7 @@ internal sealed class UnversionedRoutes : AdminEndpoint.IAnswers
 {
     private readonly GatewayOperations _operations;
     private readonly SealedUserRequests _users;
-    private readonly SealedNodeRequests _nodes;
+    private readonly SealedRequests<NodeChangeRequest, NodeChangeAnswer> _nodes;
     private readonly SealedVolumeRequests _volumes;
 
     public UnversionedRoutes(GatewayOperations operations)
@@ -16,7 +17,8 @@ internal sealed class UnversionedRoutes : AdminEndpoint.IAnswers
         var (seal, time) = (new AdminSeal(operations.Gateway.Secret), operations.Gateway.Time);
         _operations = operations;
         _users = new SealedUserRequests(operations.Users, seal, time);
-        _nodes = new SealedNodeRequests(operations.Nodes, seal, time);
+        _nodes = new(
+            seal, NodeChangeRequest.Context, time, NodeChangeJson.Default.NodeChangeRequest, NodeChangeJson.Default.NodeChangeAnswer);
         _volumes = new SealedVolumeRequests(operations, seal, time);
     }
 
@@ -29,7 +31,16 @@ internal sealed class UnversionedRoutes : AdminEndpoint.IAnswers
 
     public Task<byte[]?> ChangeUsersAsync(byte[] message, CancellationToken cancellation) => _users.AnswerAsync(message, cancellation);
 
-    public Task<byte[]?> ChangeNodesAsync(byte[] message, CancellationToken cancellation) => _nodes.AnswerAsync(message, cancellation);
-
     public Task<byte[]?> ChangeVolumesAsync(byte[] message, CancellationToken cancellation) => _volumes.AnswerAsync(message, cancellation);
+
+    public Task<byte[]?> ChangeNodesAsync(byte[] message, CancellationToken cancellation) =>
+        _nodes.AnswerAsync(message, request => RunAsync(request, cancellation), problem => new NodeChangeAnswer(problem));
+
+    private async Task<NodeChangeAnswer> RunAsync(NodeChangeRequest request, CancellationToken cancellation)
+    {
+        var change = new MemberChange(
+            request.Joins, request.Address, request.Witness, request.Leaves, request.Cancels, request.BytesPerSecond);
+        await _operations.Nodes.ChangeAsync(request.Volume, change, cancellation);
+        return new NodeChangeAnswer(null);
+    }
 }

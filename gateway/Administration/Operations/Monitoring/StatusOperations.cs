@@ -1,7 +1,11 @@
+using System.Collections.Concurrent;
+using Gateway.Cluster.Machines;
 using Gateway.Cluster.Machines.Failures;
+using Gateway.Cluster.Records;
 using Gateway.Cluster.Reports;
 using Gateway.Hosting;
 using Gateway.Hosting.Serving;
+using Gateway.Replication.Disks;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
 
@@ -12,7 +16,11 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
 {
     private readonly long _began = gateway.Time.GetTimestamp();
     private readonly ClientLoad _load = new(gateway);
-    private readonly EncryptionSurvey _encryption = new(gateway);
+
+    private readonly bool? _isEncrypted = DiskEncryption.Covers(gateway.Options.Process.DataDirectory);
+
+    /// <summary>Each disk is looked at once, because the status must answer when one hangs later.</summary>
+    private readonly ConcurrentDictionary<MachineNode, bool?> _encryptedNodes = new();
 
     public StatusReport Get() => Describe(ListVolumes());
 
@@ -35,7 +43,7 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
         Pod = gateway.Options.IsPod ? gateway.Options.Name : null,
         Certificates = ListCertificates(),
         Processes = gateway.Formats.Processes,
-        EncryptionAtRest = _encryption.List(volumes),
+        EncryptionAtRest = ListEncryption(volumes),
         Loops = gateway.Loops.Reports,
     };
 
@@ -61,4 +69,16 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
         : status.Role != "owner" && gateway.DiskWatch.Failed.Any(disk => !disk.IsAdded) ? "cannot use its data disk"
         : status.Role == "standby" && gateway.Volumes.Find(status.Volume) is { IsCaughtUp: false } ? "is not ready to take over yet"
         : null;
+
+    /// <summary>Collects which disks are encrypted. Other processes publish that when they start.</summary>
+    private IReadOnlyList<EncryptionReport> ListEncryption(IEnumerable<VolumeReport> volumes)
+    {
+        var directory = new MachineDirectory(gateway.Options.Process.DataDirectory);
+        var local = (gateway.Disks?.Nodes ?? []).Select(node => new EncryptionReport(
+            ProcessVersion.Node, node.Name, _encryptedNodes.GetOrAdd(node, one => DiskEncryption.Covers(directory.DirectoryOf(one)))));
+        var published = gateway.Formats.Processes.Select(process => new EncryptionReport(process.Role, process.Name, process.Encrypted));
+        var members = volumes.SelectMany(volume => volume.Nodes).Select(node => new EncryptionReport(ProcessVersion.Node, node.Id, null));
+        EncryptionReport[] all = [new(ProcessVersion.Gateway, gateway.Options.Name, _isEncrypted), .. local, .. published, .. members];
+        return [.. all.DistinctBy(one => (one.Role, one.Name))];
+    }
 }

@@ -9,9 +9,6 @@ internal static class DailyExports
 {
     public const int FilesMax = 14;
 
-    /// <summary>Null if there is none.</summary>
-    public static string? Newest(MachineDirectory directory) => List(directory).FirstOrDefault();
-
     /// <exception cref="ControlPlaneException">etcd is unreachable.</exception>
     /// <exception cref="IOException">The disk is full or broken.</exception>
     public static async Task WriteAsync(EtcdSite site, IControlPlane control, CancellationToken cancellation)

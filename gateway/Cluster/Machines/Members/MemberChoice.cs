@@ -1,3 +1,6 @@
+using Gateway.Replication.Control;
+using Gateway.Replication.Owner;
+using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Quorum;
 
 namespace Gateway.Cluster.Machines.Members;
@@ -15,6 +18,27 @@ internal sealed class MemberChoice(MachineView view, IReadOnlySet<string> up)
         var own = available.Select(machine => machine.FirstNodes).Where(nodes => nodes.Count > 1).SelectMany(nodes => nodes)
             .Select(node => node.Name);
         return new MemberChoice(view, new HashSet<string>()).Choose([.. own.Select(node => new VolumeMember(node, 0))], available);
+    }
+
+    /// <summary>Returns null if the cluster has no machine records.</summary>
+    /// <exception cref="OperationException">No machine is available, or its node is not registered.</exception>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
+    public static async Task<IReadOnlyList<NodeAddress>?> FindNodesForNewVolumeAsync(
+        IControlPlane control, INodeResolver resolver, CancellationToken cancellation)
+    {
+        var view = await MachineView.ReadAsync(control, cancellation);
+        if (view.Machines.Count == 0) return null;
+
+        var nodes = new List<NodeAddress>();
+        foreach (var member in ForNewVolume(view))
+        {
+            var node = await resolver.FindAsync(member.NodeId, cancellation)
+                ?? throw new OperationException(ErrorCode.Unavailable, $"node {member.NodeId} is not registered; try again");
+            nodes.Add(node with { Witness = member.Witness });
+        }
+
+        return nodes.Count > 0 ? nodes : throw new OperationException(
+            ErrorCode.Unavailable, "no machine can take a new volume: all are offline or in maintenance", "see nasgate machine list");
     }
 
     /// <summary>True for a node of a machine that is being removed, or that has been.</summary>

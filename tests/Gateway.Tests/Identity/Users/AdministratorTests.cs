@@ -15,7 +15,7 @@ public sealed class AdministratorTests
         await users.AddAsync(new NewUser("ann", "1"), default);
         await RefusesAsync(control.Users().ChangeAsync("ann", new(Role: Role.Administrator), default).AsTask(), says);
         await users.ChangeAsync("ann", new(Long, Role.Administrator), default);
-        await RefusesAsync(users.SetPasswordAsync("ann", "1", default).AsTask(), says);
+        await RefusesAsync(users.ChangeAsync("ann", new("1"), default).AsTask(), says);
         Assert.That(users.HasPassword(await users.FindAsync("ann", default), Long));
     }
 
@@ -26,12 +26,12 @@ public sealed class AdministratorTests
         var (users, says) = (control.Users(), "ann is the last administrator");
         await users.AddAsync(new NewUser("ann", Long) { Role = Role.Administrator }, default);
         await users.AddAsync(new NewUser("bob", Long) { Role = Role.Administrator }, default);
-        await users.SetDisabledAsync("bob", true, default);
+        await users.ChangeAsync("bob", new(Disabled: true), default);
 
         await RefusesAsync(users.ChangeAsync("ann", new(Role: Role.Operator), default).AsTask(), says);
-        await RefusesAsync(users.SetDisabledAsync("ann", true, default).AsTask(), says);
+        await RefusesAsync(users.ChangeAsync("ann", new(Disabled: true), default).AsTask(), says);
         await RefusesAsync(users.RemoveAsync("ann", default).AsTask(), says);
-        await users.SetDisabledAsync("bob", false, default);
+        await users.ChangeAsync("bob", new(Disabled: false), default);
         await users.RemoveAsync("ann", default);
     }
 

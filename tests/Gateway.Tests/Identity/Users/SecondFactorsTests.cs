@@ -67,7 +67,7 @@ public sealed class SecondFactorsTests
     [Test]
     public async Task The_key_is_stored_sealed_and_outlives_a_new_password()
     {
-        await _control.Users().SetPasswordAsync("ann", "another", default);
+        await _control.Users().ChangeAsync("ann", new("another"), default);
         var stored = (await _control.Users().FindAsync("ann", default))!;
 
         Assert.That(Encoding.Latin1.GetString(stored.Factor!.Secret), Does.Not.Contain("12345678"));

@@ -90,10 +90,10 @@ public sealed class UserDirectoryTests
         Assert.That(all.Select(user => user.Uid), Is.Unique);
 
         await one.RemoveAsync("user3", default);
-        await two.SetDisabledAsync("user4", true, default);
+        await two.ChangeAsync("user4", new(Disabled: true), default);
         Assert.That(await two.FindAsync("user3", default), Is.Null);
         Assert.That((await one.FindAsync("user4", default))!.Disabled);
-        Assert.That(async () => await one.SetDisabledAsync("user3", true, default), Throws.TypeOf<UserException>());
+        Assert.That(async () => await one.ChangeAsync("user3", new(Disabled: true), default), Throws.TypeOf<UserException>());
     }
 
     [Test]
@@ -107,8 +107,8 @@ public sealed class UserDirectoryTests
         users.RightsChanged += () => revoked.AddRange(loggedOn.Values.Where(user => !users.IsCurrent(user)).Select(user => user.Name).Except(revoked).ToList());
         Assert.That(loggedOn.Values.All(users.IsCurrent));
         Assert.That(users.IsCurrent(AuthenticatedUser.Anonymous));
-        await users.SetDisabledAsync("ann", true, default);
-        await users.SetPasswordAsync("ben", "p", default);
+        await users.ChangeAsync("ann", new(Disabled: true), default);
+        await users.ChangeAsync("ben", new("p"), default);
         await users.RemoveAsync("cy", default);
 
         Assert.That(revoked, Is.EqualTo(new[] { "ann", "ben", "cy" }));
@@ -138,7 +138,7 @@ public sealed class UserDirectoryTests
         Assert.That(users.TryOpenSecret(user with { Name = "ANN" }, hash), Is.True, "names have no case");
         Assert.That(users.TryOpenSecret(user with { Secret = user.Secret[1..] }, hash), Is.False);
 
-        await users.SetPasswordAsync("Ann", "other", default);
+        await users.ChangeAsync("Ann", new("other"), default);
         Assert.That(users.TryOpenSecret((await users.FindAsync("ann", default))!, hash));
         Assert.That(hash, Is.EqualTo(NtHash.Of("other")));
     }

@@ -29,11 +29,11 @@ public sealed class UserGroupsTests
         var known = new KnownGroups(users.Known);
         var groups = known.Newest;
         Assert.That(known.Newest, Is.SameAs(groups));
-        await users.SetDisabledAsync("ann", true, default);
+        await users.ChangeAsync("ann", new(Disabled: true), default);
         Assert.That(known.Newest.Of(1000).ToArray(), Is.Empty);
 
         var other = new KnownGroups(control.Users().Known);
-        await users.SetDisabledAsync("ann", false, default);
+        await users.ChangeAsync("ann", new(Disabled: false), default);
         Assert.That(other.Newest.Of(1000).ToArray(), Is.Empty, "it has not looked yet");
         await other.LearnAsync(default);
         Assert.That(other.Newest.Of(1000).ToArray(), Is.EqualTo(new uint[] { 100, 200 }));

@@ -30,7 +30,7 @@ public sealed class LogonExchangeTests
         var users = _control.Users();
         await users.AddAsync(new NewUser("Alice", Password) { Groups = [7] }, default);
         await users.AddAsync(new NewUser("bob", Password), default);
-        await users.SetDisabledAsync("bob", true, default);
+        await users.ChangeAsync("bob", new(Disabled: true), default);
         _authenticator = new Authenticator(users, "files.example.net", _metrics, TimeProvider.System, NullLogger.Instance);
     }
 

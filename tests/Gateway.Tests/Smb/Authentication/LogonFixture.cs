@@ -32,7 +32,7 @@ public abstract class LogonFixture
         Users = _control.Users();
         await Users.AddAsync(new NewUser("alice", Password), default);
         await Users.AddAsync(new NewUser("bob", Password), default);
-        await Users.SetDisabledAsync("bob", true, default);
+        await Users.ChangeAsync("bob", new(Disabled: true), default);
         Authenticator = new Authenticator(Users, "files", _metrics, TimeProvider.System, NullLogger.Instance);
     }
 

@@ -35,7 +35,7 @@ public sealed class RefusalTests
     [TestCase("bob", "wrong", NtStatus.LogonFailure, "WrongPassword")]
     public async Task Who_is_not_let_in(string user, string password, NtStatus expected, string cause)
     {
-        await _host.Users.SetDisabledAsync("bob", true, default);
+        await _host.Users.ChangeAsync("bob", new(Disabled: true), default);
         await _client.NegotiateAsync(Smb2Dialect.Smb311);
         for (var time = 0; time < Times; time++)
             Assert.That(await _client.LogOnAsync(user, password), Is.EqualTo(expected));

@@ -93,7 +93,7 @@ public sealed class GroupChangeTests : PersistentHost
         await Eventually.HoldsAsync(() => Host.Server.Opens.ListAll().Single().Session is null);
         await Users.ChangeAsync(SmbHost.User, cause switch { "group" => new(Groups: []), "disable" => new(Disabled: true), _ => new(SmbHost.Password) }, default);
         await Eventually.HoldsAsync(() => Host.Tree.Opens.PersistentCount == 0);
-        await Users.SetDisabledAsync(SmbHost.User, false, default);
+        await Users.ChangeAsync(SmbHost.User, new(Disabled: false), default);
 
         Assert.That(Reconnect(Enter(), file, name: @"closed\f").Status, Is.EqualTo(NtStatus.ObjectNameNotFound));
     }

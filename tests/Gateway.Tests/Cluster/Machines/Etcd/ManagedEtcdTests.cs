@@ -140,7 +140,7 @@ public sealed class ManagedEtcdTests
             });
         }
 
-        var newest = DailyExports.Newest(site.Directory)!;
+        var newest = Directory.GetFiles(site.Directory.Root, "cluster-*.json", SearchOption.AllDirectories).Max(StringComparer.Ordinal)!;
         Assert.That(new FileInfo(EtcdFiles.DatabaseIn(site.Files.Data)).Length, Is.LessThan(written / 10));
         Assert.That(Directory.GetFiles(site.Directory.ExportDirectory), Has.Length.EqualTo(DailyExports.FilesMax));
         Assert.That(File.GetUnixFileMode(newest), Is.EqualTo(UnixFileMode.UserRead | UnixFileMode.UserWrite));
