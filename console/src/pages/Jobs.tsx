@@ -56,7 +56,8 @@ const undoLater = (volume: string, { path, undoOnly }: Job, at: string) =>
   action({
     ...undo(volume, { path, undoOnly, recursive: true }, at),
     grave: true,
-    preview: () => previewAccess(url`POST volumes/${volume}/permissions/restore/preview?path=${path}`, { at: utc(at), only: undoOnly, recursive: true }),
+    preview: () =>
+      previewAccess(url`POST volumes/${volume}/permissions/restore/preview?path=${path}`, { at: utc(at), only: undoOnly, recursive: true }),
   });
 
 function Progress({ of: { kind, state, done, total, secondsLeft, problem } }: { of: Job }) {

@@ -78,7 +78,7 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
         }
     }
 
-    /// <summary>Asks the user if neither a certificate authority nor a known fingerprint vouches for the key.</summary>
+    /// <summary>Before any secret is sent: asks the user if neither an authority nor a known fingerprint vouches for the key.</summary>
     /// <param name="clusterKey">A further fingerprint that is trusted, or null.</param>
     private static async Task<SavedLogin> EstablishTrustAsync(SavedLogin login, string? clusterKey, CancellationToken stop)
     {

@@ -3,6 +3,7 @@ using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.Cluster.Extraction;
 using Gateway.Settings;
+using static System.FormattableString;
 
 namespace Gateway.Cli.Files;
 
@@ -17,9 +18,6 @@ internal sealed class ExtractCommand(CommonSettings common)
         Verbs.Option<string[]>("--with", "another stopped node's directory, for content that the first lacks; repeatable", "DIR");
     private readonly Option<string?> _volume =
         Verbs.Option<string?>("--volume", "the volume's id or its first characters, if the node has several volumes", "ID");
-
-    private static IEnumerable<string> List(params (long Count, string Noun)[] counts) =>
-        counts.Where(one => one.Count > 0).Select(one => Count(one.Count, one.Noun));
 
     public Command Extract()
     {
@@ -65,6 +63,9 @@ internal sealed class ExtractCommand(CommonSettings common)
         ? $"incomplete: {problem.Path}: {Count(missing.Bytes, "byte")} missing or damaged, the first at offset "
             + $"{missing.Ranges[0].Offset}; saved as {problem.SavedAs}"
         : $"failed: {problem.Path}: {problem.Reason}";
+
+    private static IEnumerable<string> List(params (long Count, string Noun)[] counts) =>
+        counts.Where(one => one.Count > 0).Select(one => Count(one.Count, one.Noun));
 
     private static string Count(long count, string noun) =>
         count == 1 ? $"1 {noun}" : $"{count} {(noun == "directory" ? "directories" : noun + "s")}";

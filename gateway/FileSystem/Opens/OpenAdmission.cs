@@ -26,7 +26,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         }
     }
 
-    /// <summary>Under the lock of the file.</summary>
+    /// <summary>Gives a new open the oplock or lease that other opens allow. Under the lock of the file.</summary>
     private static void GiveCaching(Open open, OpenRequest request, in Others others)
     {
         var asked = request.Caching;

@@ -222,7 +222,8 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         var waiter = new object();
         try
         {
-            return await MemberChoice.FindNodesForNewVolumeAsync(_control, _resolver, cancellation) ?? await FindNodesAsync(volume, waiter, cancellation);
+            return await MemberChoice.FindNodesForNewVolumeAsync(_control, _resolver, cancellation)
+                ?? await FindNodesAsync(volume, waiter, cancellation);
         }
         finally
         {

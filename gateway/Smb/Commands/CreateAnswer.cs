@@ -94,8 +94,8 @@ internal static class CreateAnswer
     }
 
     /// <summary>
-    /// From now on, the session's listings include what the Finder would otherwise query for each file. FLUSH reaches a majority of disks,
-    /// which Time Machine requires of a backup volume.
+    /// Answers the AAPL context. From now on, the session's listings include what the Finder would otherwise query for each file.
+    /// FLUSH reaches a majority of disks, which Time Machine requires of a backup volume.
     /// </summary>
     private static AppleAnswer? AnswerApple(CreateCall call)
     {

@@ -47,7 +47,8 @@ public sealed class ToleranceTests
 
         await machines.SettleAsync(1, 2, 3);
         machines.PowerOff(1);
-        await machines.AwaitAsync(2, ["machine", "list"], list => SummaryOf(list).StartsWith("3 machines, m1 offline: the loss of m2 or m3 makes files unavailable. Start m1 again.", StringComparison.Ordinal));
+        await machines.AwaitAsync(2, ["machine", "list"], list => SummaryOf(list).StartsWith(
+            "3 machines, m1 offline: the loss of m2 or m3 makes files unavailable. Start m1 again.", StringComparison.Ordinal));
         await machines.ShellAsync(2, "seq 1 300000 | nasgate file put /second");
     }
 

@@ -82,8 +82,6 @@ public sealed class TailSourceTests
             SinceHeartbeat = default,
             HeartbeatEpoch = 1,
             ReleasedEpoch = 0,
-            PromisedEpoch = 1,
             CommitHint = hint.Value,
-            Base = default,
         })];
 }

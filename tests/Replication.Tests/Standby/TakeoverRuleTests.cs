@@ -222,8 +222,6 @@ public sealed class TakeoverRuleTests
                 SinceHeartbeat = since,
                 HeartbeatEpoch = heartbeat,
                 ReleasedEpoch = released,
-                PromisedEpoch = heartbeat,
                 CommitHint = 0,
-                Base = default,
             });
 }

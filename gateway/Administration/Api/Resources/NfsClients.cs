@@ -26,7 +26,7 @@ internal static class NfsClients
         from served in gateway.Trees
         from held in ListLocks(served.Tree)
         select new LockReport(
-            NfsClients.IdOf(gateway, held.Host), "NFS", "", held.Host, served.Volume, served.Tree.Paths.TextOf(held.Lock.Inode.Number),
+            IdOf(gateway, held.Host), "NFS", "", held.Host, served.Volume, served.Tree.Paths.TextOf(held.Lock.Inode.Number),
             LockReport.RangeOf(held.Lock.Range), held.Lock.Exclusive);
 
     public static async Task<bool> TryReleaseLocksAsync(GatewayParts gateway, string id)
@@ -34,7 +34,7 @@ internal static class NfsClients
         var isFound = false;
         foreach (var (volume, tree) in gateway.Trees)
         {
-            var clients = ListLocks(tree).Where(held => NfsClients.IdOf(gateway, held.Host) == id)
+            var clients = ListLocks(tree).Where(held => IdOf(gateway, held.Host) == id)
                 .Select(held => held.Lock.Owner).DistinctBy(owner => Convert.ToHexString(owner.Client)).ToList();
             foreach (var owner in clients) ApiException.Require(await tree.Locks.ReleaseClientAsync(owner.Client), volume);
             isFound |= clients.Count > 0;

@@ -4,7 +4,7 @@ using Grpc.Core;
 
 namespace Gateway.Kubernetes.Csi.Provisioning;
 
-/// <summary>The calls for one existing claim.</summary>
+/// <summary>The calls for existing claims, and for the space that is left.</summary>
 internal static class VolumeCalls
 {
     public static Volume Describe(string volume, ClaimReport claim)

@@ -22,8 +22,10 @@ public sealed class MachineListingTests
     [TestCase("a1 b c", "n1 b c", "a", "3 machines: the loss of a makes files unavailable. etcd does not have three working voters yet; that may take a minute.")]
     [TestCase("a2 b c", "n1 n2 b", "a b c", "3 machines: the loss of a makes files unavailable. Volume files is being copied.")]
     [TestCase("a2 b c~", "n1 n2 b", "a b c", "3 machines: the loss of a makes files unavailable. Volume files gets a copy on c after its maintenance.")]
-    [TestCase("a1 b c!", "n1 b c", "a b c", "3 machines, c offline: the loss of a or b makes files unavailable. Start c again. If it is dead, add a machine with nasgate invite, then run nasgate machine remove c.")]
-    [TestCase("a1 b c", "n1 b c!", "a b c", "3 machines, c offline: the loss of a or b makes files unavailable. Start c again. If it is dead, add a machine with nasgate invite, then run nasgate machine remove c.")]
+    [TestCase("a1 b c!", "n1 b c", "a b c", "3 machines, c offline: the loss of a or b makes files unavailable. Start c again. "
+        + "If it is dead, add a machine with nasgate invite, then run nasgate machine remove c.")]
+    [TestCase("a1 b c", "n1 b c!", "a b c", "3 machines, c offline: the loss of a or b makes files unavailable. Start c again. "
+        + "If it is dead, add a machine with nasgate invite, then run nasgate machine remove c.")]
     [TestCase("a1 b!", "n1 b", "a", "2 machines, b offline: files are unavailable. Start b again.")]
     [TestCase("a1 b! c!", "n1 b c", "a b c", "3 machines, b and c offline: files are unavailable. Start b and c again.")]
     [TestCase("a1 b c d! e!", "n1 b c", "a d e", "5 machines, d and e offline: etcd has no majority, so no volume can fail over. Start d and e again.")]
