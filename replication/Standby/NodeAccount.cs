@@ -1,4 +1,3 @@
-using Gateway.Replication.Journal;
 using Gateway.Replication.Quorum;
 
 namespace Gateway.Replication.Standby;

@@ -1,5 +1,4 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Claims;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Tables;

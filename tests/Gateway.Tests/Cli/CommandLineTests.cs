@@ -313,7 +313,7 @@ public sealed class CommandLineTests
         string[] free =
         [
             "config", "data", "secret-file", "json", "now", "dry-run", "help", "version", "control-ca", "control-cert", "control-key", "control-credentials",
-            "tls-ca", "tls-cert", "tls-key", "https-cert", "https-key", "nfs-cert", "nfs-key", "nfs-client-ca", "nfs-names",
+            "tls-ca", "tls-cert", "tls-key", "https-cert", "https-key", "nfs-cert", "nfs-key", "nfs-client-ca", "nfs-names", "yes",
         ];
         // What a command is asked for is no setting.
         string[] asked = ["at", "to", "since", "volume", "limit", "find", "path", "with", "did", "user", "before", "csv", "nfs", "fingerprint", "password-stdin", "token-stdin", "keep-permissions"];
