@@ -14,18 +14,10 @@ internal sealed class RestoreCommand(Verbs verbs)
     private const int PermissionPathsMax = 10;
 
     private readonly Argument<string> _path = new("PATH") { Description = "a file or directory, from the root of the volume; / for all" };
-    private readonly Option<string?> _to = new("--to")
-    {
-        Description = "restore a copy to this path instead of replacing the current version",
-        HelpName = "PATH",
-    };
+    private readonly Option<string> _to = Verbs.Option<string>("--to", "put a copy there, with the permissions of that time", "PATH");
 
-    private readonly Option<string> _at = new("--at")
-    {
-        Description = "a snapshot, or a time: 2h (ago), \"2026-12-18 14:05\" (local time), 2026-12-18T14:05:00Z",
-        HelpName = "TIME",
-        Required = true,
-    };
+    private readonly Option<string> _at = Verbs.Option<string>(
+        "--at", "a snapshot, or a time: 2h (ago), \"2026-12-18 14:05\" (local time), 2026-12-18T14:05:00Z", "TIME", true);
 
     private readonly Option<bool> _dryRun = Verbs.Option<bool>("--dry-run", "show what would change, and change nothing");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask if the restore gives somebody more access");
@@ -79,6 +71,24 @@ internal sealed class RestoreCommand(Verbs verbs)
         run.Report(found, [.. lines, .. Summarize(found, Text($"Dry run of a restore to {found.At:u}"))]);
     }
 
+    private static async Task ConfirmAsync(Invocation run, Restore restore)
+    {
+        try
+        {
+            var found = await run.AskAsync<RestoreDifference>($"POST volumes/{run.Volume}/restore/preview", restore with { To = null });
+            if (found.Gainers is not [_, ..] gainers) return;
+
+            string[] lines = restore.To is null
+                ? [.. Summarize(found, "Files and directories"), "--keep-permissions restores only the content."]
+                : [$"The copy gets the permissions of that time. More access than now for: {string.Join(", ", gainers)}."];
+            AccessConsent.Tell(lines, asks: true);
+        }
+        catch (OperationException) when (restore.To is not null)
+        {
+            AccessConsent.Tell(["The copy gets the permissions of that time, which could not be compared with today's."], asks: true);
+        }
+    }
+
     private static async Task RestoreAsync(Invocation run, Restore restore)
     {
         var (path, began) = (restore.Path, TimeProvider.System.GetTimestamp());
@@ -109,12 +119,7 @@ internal sealed class RestoreCommand(Verbs verbs)
     private async Task RunAsync(Invocation run)
     {
         var restore = new Restore(run.Get(_path), await HistoryPoint.ForApiAsync(run, run.Get(_at)!), run.Get(_to), run.Get(_keep));
-        if (restore is { To: null, KeepPermissions: false } && AccessConsent.MayAsk(run, run.Get(_yes) || run.Get(_dryRun))
-            && await run.AskAsync<RestoreDifference>($"POST volumes/{run.Volume}/restore/preview", restore) is { Gainers: [_, ..] } found)
-        {
-            AccessConsent.Tell([.. Summarize(found, "Files and directories"), "--keep-permissions restores only the content."], asks: true);
-        }
-
+        if (!restore.KeepPermissions && AccessConsent.MayAsk(run, run.Get(_yes) || run.Get(_dryRun))) await ConfirmAsync(run, restore);
         await (run.Get(_dryRun) ? PreviewAsync(run, restore) : RestoreAsync(run, restore));
     }
 }

@@ -26,7 +26,8 @@ internal static class JobText
     /// <summary>What a job leaves behind if it stops early. Null if it changes nothing.</summary>
     public static string? Remains(JobKind kind) => kind switch
     {
-        JobKind.Restore => "A restore that stops early can leave files missing and folders closed, until you repeat or undo it.",
+        JobKind.Restore => "A restore that stops early can leave files missing and folders closed, until you repeat or undo it. "
+            + "Undo a copy before you repeat it.",
         JobKind.Permissions => "A change that stops early leaves some files with their old permissions, until you repeat or undo it.",
         JobKind.Copy => "A claim whose copy stops early cannot be used. Kubernetes then asks for it again, unless it is deleted there.",
         _ => null,

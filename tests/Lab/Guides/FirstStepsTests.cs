@@ -34,6 +34,7 @@ public sealed class FirstStepsTests
         await _server.RunAsync("nasgate file mkdir /hr; nasgate snapshot add open; nasgate permission set /hr --write nas --replace");
 
         Assert.That(await _server.FailAsync(OnTerminal(Restore, "n")), Does.Contain("More access for").And.Contain(Question));
+        Assert.That(await _server.FailAsync(OnTerminal($"{Restore} --to /copy", "n")), Does.Contain("More access than now"));
         Assert.That(await _server.RunAsync("nasgate permission show /hr"), Does.Not.Contain("everyone"));
         await _server.RunAsync(OnTerminal(Restore, "y"));
         Assert.That(await _server.RunAsync("nasgate permission show /hr"), Does.Contain("everyone"));
