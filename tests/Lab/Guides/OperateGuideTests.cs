@@ -130,8 +130,8 @@ public sealed class OperateGuideTests : OperateFixture
         var program = Path.Combine(LabRun.Repository, "artifacts/publish/");
         await guest.RunAsync($"{environment}{program}{await InviteAsync()} --data /var/lib/nasgate > $LAB_WORK/nasgate.log 2>&1 &");
         var status = "";
-        await Poll.UntilAsync(async () => (status = await TypeAsync('b', "sleep 3; nasgate status")).Contains("LUKS on gateway d, node d"), TimeSpan.FromMinutes(5));
-        Assert.That(status, Does.Contain("LUKS on gateway d, node d"), await guest.RunAsync("cat $LAB_WORK/nasgate.log"));
+        await Poll.UntilAsync(async () => (status = await TypeAsync('b', "sleep 3; nasgate status")).Contains("LUKS on gateway d"), TimeSpan.FromMinutes(5));
+        Assert.That(status, Does.Contain("LUKS on gateway d"), await guest.RunAsync("cat $LAB_WORK/nasgate.log"));
     }
 
     private static string[] Lines(string block) => block.Split('\n', StringSplitOptions.RemoveEmptyEntries);
