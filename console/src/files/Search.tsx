@@ -27,7 +27,7 @@ export function Search({ path, at }: { path: string; at: string }) {
     go({ sort, descending: descending ? "on" : "" });
   }
   return (
-    <search class="search">
+    <search>
       <input
         type="search"
         aria-label="Search by name"

@@ -90,6 +90,7 @@ internal sealed class ConsolePage : IAsyncDisposable
             await Page.EmulateMediaAsync(new() { ColorScheme = colours });
             foreach (var found in (await Page.RunAxe()).Violations) _faults.Enqueue($"{name}, {width}: {found.Help}: {found.Nodes[0].Html}");
             NoteIf(await Page.EvaluateAsync<int>("document.documentElement.scrollWidth") > width, $"{name} is wider than {width}");
+            NoteIf(await Page.EvaluateAsync<bool>("[...document.querySelectorAll('input')].some(one => one.offsetHeight > 100)"), $"{name} has a stretched field");
             var picture = Path.Combine(LabRun.Repository, "artifacts", "screens", $"{name}-{width}.png");
             await Page.ScreenshotAsync(new() { Path = picture, FullPage = await Dialog.CountAsync() == 0, Caret = ScreenshotCaret.Initial });
         }
