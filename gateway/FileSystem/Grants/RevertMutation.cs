@@ -17,8 +17,6 @@ internal sealed class RevertMutation(VolumeContext volume, InodeId id, Permissio
     private const uint GroupAndOthers = 0x3F;
     private const uint SetId = Permissions.SetUid | Permissions.SetGid;
 
-    public static bool HasPrivateMode(InodePermissions inode) => inode.Descriptor is null && (inode.Mode & GroupAndOthers) == 0;
-
     public override InodePermissions? Decide(IRowReader rows, ulong number, in Inode inode, InodePermissions before)
     {
         // The content may have been replaced since, and must not get privileges.
@@ -32,7 +30,7 @@ internal sealed class RevertMutation(VolumeContext volume, InodeId id, Permissio
         var grants = Choose(FindGrants(inherited), before, number);
         if (Job.Grants.Count > 0) return Edit(Demote(before, inode), grants, inode.IsDirectory);
 
-        HasWithheld = IsPrivate |= HasPrivateMode(before);
+        HasWithheld = IsPrivate |= before.Descriptor is null && (before.Mode & GroupAndOthers) == 0;
         return IsPrivate ? before : Demote(inherited, inode);
     }
 

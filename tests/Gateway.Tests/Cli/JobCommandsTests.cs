@@ -49,12 +49,41 @@ public sealed class JobCommandsTests : OfficeFixture
         await PutAsync("/Back/always", "/Back/since", "/Back/never");
         await RunAsync("permission set /Back/always --write ann --replace");
         await RunAsync("snapshot add back");
-        await PutAsync("/Back/new/");
+        await PutAsync("/Back/new/", "/Back/new/f");
         foreach (var name in new[] { "since", "new" }) await RunAsync($"permission set /Back/{name} --write ann --replace");
 
         await RunAsync("permission restore /Back --at back --recursive");
 
-        Assert.That(Regex.Matches(Errors, @"/Back/\w+").Select(path => path.Value), Is.EquivalentTo(["/Back/since", "/Back/new"]));
+        Assert.That(Regex.Matches(Errors, @"/Back/\w+").Select(path => path.Value), Is.EqualTo(["/Back/since"]));
+        Assert.That(Try("Back", "since"), Is.EqualTo(SalesOnly));
+        Assert.That((Try("Back", "always", "bob"), Try("Back", @"new\f", "bob")), Is.EqualTo(("bob none", "bob none")));
+    }
+
+    [Test]
+    public async Task A_restore_of_permissions_names_a_private_file_that_returns_to_its_former_owner()
+    {
+        await RunAsync("share add Owned --write sales");
+        await PutAsync("/Owned/pay");
+        await RunAsync("permission set /Owned/pay --write ann --replace --owner bob");
+        await RunAsync("snapshot add owned");
+        await RunAsync("permission set /Owned/pay --owner ann");
+
+        await RunAsync("permission restore /Owned --at owned --recursive");
+
+        Assert.That(Errors, Does.Contain("/Owned/pay"));
+        Assert.That(Try("Owned", "pay", "bob"), Is.EqualTo("bob write"));
+    }
+
+    [Test]
+    public async Task A_restore_names_who_gains_a_folder_that_was_closed_and_then_deleted()
+    {
+        await RunAsync("share add Gone --write sales");
+        await PutAsync("/Gone/hr/");
+        await RunAsync("snapshot add gone");
+        await RunAsync("permission set /Gone/hr --write ann --replace");
+        await RunAsync("file remove /Gone/hr --recursive");
+
+        Assert.That(await RunAsync("restore /Gone/hr --at gone --dry-run"), Does.Contain("More access for: sales."));
     }
 
     [Test]

@@ -30,12 +30,11 @@ internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees 
         var own = new PermissionSurvey(tree, surveyed, goesOn, cancellation).FindOwnLists(job.Replaces ? null : OpensAgain);
         return preview with { OwnLists = [.. own.First.Select(one => one.Path)], OwnListCount = own.Count, IsComplete = own.IsComplete };
 
-        // What did not exist then inherits again, unless its mode is private.
+        // What did not exist then keeps its own ACL.
         bool OpensAgain(ulong number, InodePermissions now)
         {
             using var then = HistoricalRows.Open(tree.Store, new PointInTime(0, job.Source!.Value), out _);
-            var restored = InodePermissions.Find(then, number) ?? (RevertMutation.HasPrivateMode(now) ? now : after);
-            return lists.Compare(now.ToList(tree.Sids), restored.ToList(tree.Sids)).Any(shift => shift.To > shift.From);
+            return InodePermissions.Find(then, number) is { } old && lists.Compare(now, old, tree.Sids).Any(shift => shift.To > shift.From);
         }
     }
 
