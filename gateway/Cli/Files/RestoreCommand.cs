@@ -85,6 +85,8 @@ internal sealed class RestoreCommand(Verbs verbs)
         }
         catch (OperationException) when (restore.To is not null)
         {
+            // A wrong path or time fails here too, before the question.
+            await run.AskAsync<RestoreDifference>($"POST volumes/{run.Volume}/restore/preview", restore);
             AccessConsent.Tell(["The copy gets the permissions of that time, which could not be compared with today's."], asks: true);
         }
     }

@@ -35,6 +35,7 @@ public sealed class FirstStepsTests
 
         Assert.That(await _server.FailAsync(OnTerminal(Restore, "n")), Does.Contain("More access for").And.Contain(Question));
         Assert.That(await _server.FailAsync(OnTerminal($"{Restore} --to /copy", "n")), Does.Contain("More access than now"));
+        Assert.That(await _server.FailAsync(OnTerminal("nasgate restore /rh --at open --to /copy", "n")), Does.Contain("/rh").And.Not.Contain(Question));
         Assert.That(await _server.RunAsync("nasgate permission show /hr"), Does.Not.Contain("everyone"));
         await _server.RunAsync(OnTerminal(Restore, "y"));
         Assert.That(await _server.RunAsync("nasgate permission show /hr"), Does.Contain("everyone"));
