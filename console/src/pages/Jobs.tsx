@@ -15,7 +15,7 @@ type Job = Api["JobReport"];
 const titles = { restore: "Restore", permissions: "Change of permissions", copy: "Copy of a claim", verify: "Verification" };
 const tones = { running: "calm", cancelling: "warning", done: "good", failed: "bad", cancelled: "warning", unknown: "calm" } as const;
 const remains = {
-  restore: "A restore that stops early can leave files missing and folders closed, until you repeat or undo it.",
+  restore: "Files can be missing and folders closed until you repeat or undo the restore. Undo a copy before you repeat it.",
   permissions: "A change that stops early leaves some files with their old permissions, until you repeat or undo it.",
   copy: "The claim cannot be used. Kubernetes asks for it again, unless it is deleted there.",
   verify: "The next verification starts from the beginning.",

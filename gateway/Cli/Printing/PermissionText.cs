@@ -35,7 +35,7 @@ internal static class PermissionText
     public static IEnumerable<string> Describe(Invocation run, string volume, PermissionJobReport job)
     {
         if (job.Problem is not null) yield return $"Stopped: {job.Problem}.";
-        if (job.Recursive)
+        if (job.Recursive && (job.Problem is null || job.Total > 0))
             yield return Text($"Changed {job.Changed:N0} of {(job.Problem is null ? job.Done : job.Total):N0} files and directories.");
         foreach (var kept in job.KeptPaths) yield return $"  kept {kept.Path}: {Explain(kept.Reason)}";
         if (job.Kept > job.KeptPaths.Count) yield return Text($"  and {job.Kept - job.KeptPaths.Count:N0} more");

@@ -44,7 +44,7 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
         if (FindFormerSuccessor(place, source, past) is not { } former || former == own) return own;
         if (!former.Origin.IsOwn && (former.Origin.Follows || former.Origin != own.Origin || former.Uid != own.Uid)) return own;
 
-        // Any writer of the directory could have made the successor. So it must give them no more than a copy of the inode would.
+        // Any writer of the directory could have created the successor, so its ACL must not widen their access to the old content.
         if (parent is not null && AdmitsWritersOf(parent, own))
             return (CanWritersReplace(parent, own) ? former : ToReadOnly(own, former, past.Inode.IsDirectory)) with { Limit = own.Limit };
 
