@@ -59,19 +59,20 @@ public sealed class JobCommandsTests : OfficeFixture
         Assert.That((Try("Back", "always", "bob"), Try("Back", @"new\f", "bob")), Is.EqualTo(("bob none", "bob none")));
     }
 
-    [Test]
-    public async Task A_restore_of_permissions_names_a_private_file_that_returns_to_its_former_owner()
+    [TestCase("Below", " --recursive", "/Below/pay")]
+    [TestCase("Itself", "/pay", "bob will be able to read and write")]
+    public async Task A_restore_of_permissions_warns_that_a_private_file_returns_to_its_former_owner(string share, string target, string warning)
     {
-        await RunAsync("share add Owned --write sales");
-        await PutAsync("/Owned/pay");
-        await RunAsync("permission set /Owned/pay --write ann --replace --owner bob");
-        await RunAsync("snapshot add owned");
-        await RunAsync("permission set /Owned/pay --owner ann");
+        await RunAsync($"share add {share} --write sales");
+        await PutAsync($"/{share}/pay");
+        await RunAsync($"permission set /{share}/pay --write ann --replace --owner bob");
+        await RunAsync($"snapshot add {share}");
+        await RunAsync($"permission set /{share}/pay --owner ann");
 
-        await RunAsync("permission restore /Owned --at owned --recursive");
+        await RunAsync($"permission restore /{share}{target} --at {share}");
 
-        Assert.That(Errors, Does.Contain("/Owned/pay"));
-        Assert.That(Try("Owned", "pay", "bob"), Is.EqualTo("bob write"));
+        Assert.That(Errors, Does.Contain(warning));
+        Assert.That(Try(share, "pay", "bob"), Is.EqualTo("bob write"));
     }
 
     [Test]

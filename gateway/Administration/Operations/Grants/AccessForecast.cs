@@ -12,6 +12,10 @@ namespace Gateway.Administration.Operations.Grants;
 /// <param name="users">All that have an account here.</param>
 internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees trustees, IReadOnlyList<Caller> users)
 {
+    private ListComparison Lists => field ??= new(users);
+
+    private bool RestoresAll => job is { Source: not null, Grants: [] };
+
     /// <param name="goesOn">False ends the search for own ACLs.</param>
     public AccessPreview Run(Func<bool> goesOn, CancellationToken cancellation)
     {
@@ -21,12 +25,11 @@ internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees 
         var liftsLimit = before.Limit != ShareLimit.None && after.Limit == ShareLimit.None;
         var preview = new AccessPreview
         {
-            Shifts = [.. ListShifts(before.ToList(tree.Sids), after.ToList(tree.Sids))],
+            Shifts = [.. ListShifts(before, after)],
             Warnings = [.. ListIneffective(), .. liftsLimit ? [$"what is in {job.Path} can then give more than its ACL"] : (string[])[]],
         };
-        if (!job.IsRecursive || job is not ({ Replaces: true } or { Source: not null, Grants: [] })) return preview;
+        if (!job.IsRecursive || !(job.Replaces || RestoresAll)) return preview;
 
-        var lists = new ListComparison(users);
         var own = new PermissionSurvey(tree, surveyed, goesOn, cancellation).FindOwnLists(job.Replaces ? null : OpensAgain);
         return preview with { OwnLists = [.. own.First.Select(one => one.Path)], OwnListCount = own.Count, IsComplete = own.IsComplete };
 
@@ -34,13 +37,15 @@ internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees 
         bool OpensAgain(ulong number, InodePermissions now)
         {
             using var then = HistoricalRows.Open(tree.Store, new PointInTime(0, job.Source!.Value), out _);
-            return InodePermissions.Find(then, number) is { } old && lists.Compare(now, old, tree.Sids).Any(shift => shift.To > shift.From);
+            return InodePermissions.Find(then, number) is { } old && Lists.Compare(now, old, tree.Sids).Any(one => one.To > one.From);
         }
     }
 
-    private IEnumerable<AccessShift> ListShifts(GrantList before, GrantList after)
+    private IEnumerable<AccessShift> ListShifts(InodePermissions before, InodePermissions after)
     {
-        foreach (var (trustee, from, to) in new ListComparison(users).Compare(before, after))
+        var shifts = RestoresAll ? Lists.Compare(before, after, tree.Sids)
+            : Lists.Compare(before.ToList(tree.Sids), after.ToList(tree.Sids));
+        foreach (var (trustee, from, to) in shifts)
         {
             var isNamed = job.Grants.Any(grant =>
                 grant.Trustee == trustee && (to < from || grant.Level is not null || job.Source is not null));
