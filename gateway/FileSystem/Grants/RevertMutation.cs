@@ -30,9 +30,11 @@ internal sealed class RevertMutation(VolumeContext volume, InodeId id, Permissio
         var grants = Choose(FindGrants(inherited), before, number);
         if (Job.Grants.Count > 0) return Edit(Demote(before, inode), grants, inode.IsDirectory);
 
-        HasWithheld = IsPrivate |= before.Descriptor is null && (before.Mode & GroupAndOthers) == 0;
+        HasWithheld = IsPrivate |= HasPrivateMode(before);
         return IsPrivate ? before : Demote(inherited, inode);
     }
+
+    private static bool HasPrivateMode(InodePermissions of) => of.Descriptor is null && (of.Mode & GroupAndOthers) == 0;
 
     private InodePermissions? RevertEntries(ulong number, in Inode inode, InodePermissions before, InodePermissions old)
     {

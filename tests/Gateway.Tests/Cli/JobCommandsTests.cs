@@ -76,6 +76,21 @@ public sealed class JobCommandsTests : OfficeFixture
     }
 
     [Test]
+    public async Task A_restore_of_some_entries_warns_that_a_file_returns_from_root_to_its_former_owner()
+    {
+        await RunAsync("share add Only --write sales");
+        await PutAsync("/Only/pay");
+        await RunAsync("permission set /Only/pay --write ann --replace --owner bob");
+        await RunAsync("snapshot add only");
+        await RunAsync("permission set /Only/pay --owner 0");
+
+        await RunAsync("permission restore /Only/pay --at only --only carl");
+
+        Assert.That(Try("Only", "pay", "bob"), Is.EqualTo("bob write"));
+        Assert.That(Errors, Does.Contain("bob will be able to read and write"));
+    }
+
+    [Test]
     public async Task A_restore_names_who_gains_a_folder_that_was_closed_and_then_deleted()
     {
         await RunAsync("share add Gone --write sales");

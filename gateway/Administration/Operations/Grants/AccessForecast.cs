@@ -12,23 +12,20 @@ namespace Gateway.Administration.Operations.Grants;
 /// <param name="users">All that have an account here.</param>
 internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees trustees, IReadOnlyList<Caller> users)
 {
-    private ListComparison Lists => field ??= new(users);
-
-    private bool RestoresAll => job is { Source: not null, Grants: [] };
-
     /// <param name="goesOn">False ends the search for own ACLs.</param>
     public AccessPreview Run(Func<bool> goesOn, CancellationToken cancellation)
     {
         var surveyed = tree.Grants.Survey(job, users);
         if (new PermissionRun(tree, surveyed).Preview() is not var (before, after)) return new AccessPreview();
 
+        var lists = new ListComparison(users);
         var liftsLimit = before.Limit != ShareLimit.None && after.Limit == ShareLimit.None;
         var preview = new AccessPreview
         {
-            Shifts = [.. ListShifts(before, after)],
+            Shifts = [.. ListShifts(lists, before, after)],
             Warnings = [.. ListIneffective(), .. liftsLimit ? [$"what is in {job.Path} can then give more than its ACL"] : (string[])[]],
         };
-        if (!job.IsRecursive || !(job.Replaces || RestoresAll)) return preview;
+        if (!job.IsRecursive || !(job.Replaces || job is { Source: not null, Grants: [] })) return preview;
 
         var own = new PermissionSurvey(tree, surveyed, goesOn, cancellation).FindOwnLists(job.Replaces ? null : OpensAgain);
         return preview with { OwnLists = [.. own.First.Select(one => one.Path)], OwnListCount = own.Count, IsComplete = own.IsComplete };
@@ -37,14 +34,14 @@ internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees 
         bool OpensAgain(ulong number, InodePermissions now)
         {
             using var then = HistoricalRows.Open(tree.Store, new PointInTime(0, job.Source!.Value), out _);
-            return InodePermissions.Find(then, number) is { } old && Lists.Compare(now, old, tree.Sids).Any(one => one.To > one.From);
+            return InodePermissions.Find(then, number) is { } old && lists.Compare(now, old, tree.Sids).Any(one => one.To > one.From);
         }
     }
 
-    private IEnumerable<AccessShift> ListShifts(InodePermissions before, InodePermissions after)
+    private IEnumerable<AccessShift> ListShifts(ListComparison lists, InodePermissions before, InodePermissions after)
     {
-        var shifts = RestoresAll ? Lists.Compare(before, after, tree.Sids)
-            : Lists.Compare(before.ToList(tree.Sids), after.ToList(tree.Sids));
+        var shifts = job.Source is not null ? lists.Compare(before, after, tree.Sids)
+            : lists.Compare(before.ToList(tree.Sids), after.ToList(tree.Sids));
         foreach (var (trustee, from, to) in shifts)
         {
             var isNamed = job.Grants.Any(grant =>
