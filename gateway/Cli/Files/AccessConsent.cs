@@ -59,8 +59,8 @@ internal static class AccessConsent
         _ => "lose access",
     };
 
-    // A gateway of an earlier version has no previews.
-    private static async Task<T?> TryAskAsync<T>(Invocation run, FormattableString preview, object body)
+    /// <summary>Null if the gateway is of an earlier version, which lacks the preview.</summary>
+    public static async Task<T?> TryAskAsync<T>(Invocation run, FormattableString preview, object body)
         where T : class
     {
         try

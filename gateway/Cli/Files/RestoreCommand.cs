@@ -61,9 +61,11 @@ internal sealed class RestoreCommand(Verbs verbs)
         yield return "Users who gain access this way can also read the history there, including deleted files.";
     }
 
+    private static FormattableString Preview(Invocation run) => $"POST volumes/{run.Volume}/restore/preview";
+
     private static async Task PreviewAsync(Invocation run, Restore restore)
     {
-        var found = await run.AskAsync<RestoreDifference>($"POST volumes/{run.Volume}/restore/preview", restore);
+        var found = await run.AskAsync<RestoreDifference>(Preview(run), restore);
         var lines = found.Paths.OrderBy(one => one.Change)
             .Select(one => $"{one.Change.ToString().ToLowerInvariant(),-8} {PlainText.Of(one.Path)}").ToList();
         var rest = found.Added + found.Changed + found.Removed + found.Moved - found.Paths.Count;
@@ -75,7 +77,7 @@ internal sealed class RestoreCommand(Verbs verbs)
     {
         try
         {
-            var found = await run.AskAsync<RestoreDifference>($"POST volumes/{run.Volume}/restore/preview", restore with { To = null });
+            var found = await run.AskAsync<RestoreDifference>(Preview(run), restore with { To = null });
             if (found.Gainers is not [_, ..] gainers) return;
 
             string[] lines = restore.To is null
@@ -83,11 +85,11 @@ internal sealed class RestoreCommand(Verbs verbs)
                 : [$"The copy gets the permissions of that time. More access than now for: {string.Join(", ", gainers)}."];
             AccessConsent.Tell(lines, asks: true);
         }
-        catch (OperationException) when (restore.To is not null)
+        catch (OperationException error) when (restore.To is not null || error.Code == ErrorCode.Unsupported)
         {
             // A wrong path or time fails here too, before the question.
-            await run.AskAsync<RestoreDifference>($"POST volumes/{run.Volume}/restore/preview", restore);
-            AccessConsent.Tell(["The copy gets the permissions of that time, which could not be compared with today's."], asks: true);
+            await AccessConsent.TryAskAsync<RestoreDifference>(run, Preview(run), restore);
+            AccessConsent.Tell(["The files get the permissions of that time, which could not be compared with today's."], asks: true);
         }
     }
 
