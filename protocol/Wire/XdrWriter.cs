@@ -106,9 +106,6 @@ public class XdrWriter : IBufferWriter<byte>, IDisposable
         _end = _origin + position;
     }
 
-    /// <summary>The bytes written from <paramref name="position"/> on; invalid after the next write that grows the buffer.</summary>
-    public ReadOnlySpan<byte> WrittenSince(int position) => WrittenSpan[position..];
-
     /// <summary>
     /// At least <paramref name="sizeHint"/> bytes to fill, stable until the next write; then <see cref="Advance"/>.
     /// </summary>

@@ -75,7 +75,7 @@ public sealed class RpcConnection : IDisposable
     public byte[] TakeCall(int start)
     {
         _calls.PatchUInt32(start, (uint)(_calls.Length - start - RecordMark.Bytes) | 0x8000_0000);
-        var call = _calls.WrittenSince(start).ToArray();
+        var call = _calls.WrittenSpan[start..].ToArray();
         _calls.Truncate(start);
         return call;
     }

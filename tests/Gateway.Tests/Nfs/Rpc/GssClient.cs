@@ -41,7 +41,7 @@ internal sealed class GssClient(TestTicket ticket, RpcGssProtection protection =
         Span<byte> mic = stackalloc byte[GssContext.MicBytesMax];
         foreach (var word in (ReadOnlySpan<uint>)[xid, 0, 2, program, version, procedure, (uint)RpcAuthFlavor.Gss, 20 + (uint)_handle.Length]) writer.WriteUInt32(word);
         new RpcGssCredential { Procedure = control, Sequence = ++Sequence, Protection = protection, Handle = _handle }.Write(writer);
-        var verifier = creates ? [] : _client.Context.Sign(writer.WrittenSince(start), mic);
+        var verifier = creates ? [] : _client.Context.Sign(writer.WrittenSpan[start..], mic);
         writer.WriteUInt32((uint)(creates ? RpcAuthFlavor.None : RpcAuthFlavor.Gss));
         writer.WriteOpaque(verifier);
         if (creates || protection == RpcGssProtection.None)
@@ -54,7 +54,7 @@ internal sealed class GssClient(TestTicket ticket, RpcGssProtection protection =
         writer.WriteInt32(sizeof(uint) + arguments.Length);
         writer.WriteUInt32(Sequence);
         writer.WriteRaw(arguments);
-        var inner = writer.WrittenSince(start + sizeof(uint));
+        var inner = writer.WrittenSpan[(start + sizeof(uint))..];
         if (protection == RpcGssProtection.Integrity)
         {
             writer.WriteOpaque(_client.Context.Sign(inner, mic));
