@@ -12,6 +12,8 @@ public interface IDisk
 {
     IReadOnlyList<string> List();
 
+    bool Exists(string name) => List().Contains(name);
+
     /// <summary>Opens an existing file.</summary>
     IDiskFile Open(string name);
 

@@ -69,6 +69,23 @@ public sealed class LinuxDisk : IDisk, IDisposable
         }
     }
 
+    public bool Exists(string name)
+    {
+        try
+        {
+            // File.Exists would take a failing disk for a missing file.
+            return !File.GetAttributes(PathOf(name)).HasFlag(FileAttributes.Directory);
+        }
+        catch (FileNotFoundException)
+        {
+            return false;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new DiskException(FaultOf(e.HResult), $"Cannot look for {PathOf(name)}: {e.Message}", e);
+        }
+    }
+
     public IDiskFile Open(string name)
     {
         var path = PathOf(name);

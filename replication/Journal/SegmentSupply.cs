@@ -270,7 +270,7 @@ internal sealed class SegmentSupply : IDisposable
 
         // The listing needs a descriptor too.
         _hasLeftover = true;
-        var exists = _disk.List().Contains(_partial);
+        var exists = _disk.Exists(_partial);
         _hasLeftover = false;
         if (!exists) return;
         _disk.Delete(_partial);

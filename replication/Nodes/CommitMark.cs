@@ -80,7 +80,7 @@ internal sealed class CommitMark : IDisposable
     {
         try
         {
-            if (!disk.List().Contains(FileName))
+            if (!disk.Exists(FileName))
             {
                 disk.Create(FileName).Dispose();
                 disk.SyncDirectory();

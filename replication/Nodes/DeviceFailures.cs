@@ -37,7 +37,7 @@ internal static class DeviceFailures
             if (IsFailed(disk)) return;
             DateTimeOffset[] times = Read(disk) is [.., var last] ? [last, now] : [now];
             var lines = string.Concat(times.Select(time => time.ToString("O", CultureInfo.InvariantCulture) + "\n"));
-            if (disk.List().Contains(PartialName)) disk.Delete(PartialName);
+            if (disk.Exists(PartialName)) disk.Delete(PartialName);
             using (var partial = disk.Create(PartialName))
             {
                 partial.Write(0, Encoding.ASCII.GetBytes(lines));
@@ -56,7 +56,7 @@ internal static class DeviceFailures
     // At most two times, in ascending order. None if the file does not exist or has other content.
     private static DateTimeOffset[] Read(IDisk disk)
     {
-        if (!disk.List().Contains(FileName)) return [];
+        if (!disk.Exists(FileName)) return [];
         using var file = disk.Open(FileName);
         var bytes = new byte[Math.Min(file.Length, BytesMax)];
         var count = file.Read(0, bytes);

@@ -10,7 +10,7 @@ internal static class DivergedMark
 {
     private const string FileName = "diverged";
 
-    public static bool IsSet(IDisk disk) => disk.List().Contains(FileName);
+    public static bool IsSet(IDisk disk) => disk.Exists(FileName);
 
     public static void Set(IDisk disk)
     {

@@ -13,7 +13,7 @@ internal sealed class NodeInspection(SliceStore slices, JournalThread journal, D
     private const int VerifyStepEntries = 256;
 
     /// <summary>Behind all slices of a scrub round: only journal entries are left to check.</summary>
-    private static readonly SliceId JournalOnly = new(ulong.MaxValue, ulong.MaxValue);
+    private static readonly SliceId JournalOnly = SliceId.MaxValue;
 
     private ulong _scrubbedIndex;
 

@@ -7,7 +7,7 @@ internal static class SuspectMark
 {
     private const string FileName = "suspect";
 
-    public static bool IsSet(IDisk disk) => disk.List().Contains(FileName);
+    public static bool IsSet(IDisk disk) => disk.Exists(FileName);
 
     /// <summary>This may fail, because the disk has just failed. Recovery reads from the medium, with or without the mark.</summary>
     public static void TrySet(IDisk disk)

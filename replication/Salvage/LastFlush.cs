@@ -36,12 +36,12 @@ internal static class LastFlush
         {
             if (record.Offset < segment.End) continue;
 
-            segment.Records.Add((record.Offset, record.Slice.Id, record.Slice.Length));
+            segment.AddRecord(record.Offset, record.Slice.Id, record.Slice.Length);
             segment.End = record.End;
         }
 
         // The node will list the mark in the footer like any other record.
-        segment.Records.Add((segment.End, default, 0));
+        segment.AddRecord(segment.End, default, 0);
         return segment.End > accepted;
     }
 

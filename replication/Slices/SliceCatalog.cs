@@ -4,15 +4,21 @@ namespace Gateway.Replication.Slices;
 /// <remarks>One lock, never held during I/O.</remarks>
 internal sealed class SliceCatalog
 {
+    /// <summary>Slices that a long listing looks at before it releases the lock.</summary>
+    private const int PageSlices = 1024;
+
     private readonly Lock _gate = new();
     private readonly SliceIndex _index = new();
-    private readonly SortedDictionary<uint, SliceSegment> _segments = [];
+    private readonly Dictionary<uint, SliceSegment> _segments = [];
+    private readonly SortedSet<uint> _sequences = [];
 
     /// <summary>
     /// Older copies of repaired or moved slices, whose records still lie in a segment: a discard must be remembered until they
     /// are gone too.
     /// </summary>
     private readonly Dictionary<SliceId, SlicePlace> _superseded = [];
+
+    private HashSet<SliceSegment> _changed = [];
 
     public long DamageFound { get; private set; }
 
@@ -34,9 +40,58 @@ internal sealed class SliceCatalog
         }
     }
 
+    /// <summary>The sequence of the newest segment; 0 without any.</summary>
+    public uint LastSequence
+    {
+        get
+        {
+            lock (_gate) return _sequences.Max;
+        }
+    }
+
     public void Add(SliceSegment segment)
     {
-        lock (_gate) _segments.Add(segment.Sequence, segment);
+        lock (_gate)
+        {
+            _segments.Add(segment.Sequence, segment);
+            _sequences.Add(segment.Sequence);
+            _changed.Add(segment);
+        }
+    }
+
+    /// <summary>The first segment in a range of sequences, with a use that the caller ends.</summary>
+    public SliceSegment? TryUseFirst(uint first, uint last)
+    {
+        if (first > last) return null;
+
+        lock (_gate) return _segments.GetValueOrDefault(_sequences.GetViewBetween(first, last).Min) is { } one && one.TryUse() ? one : null;
+    }
+
+    /// <summary>Under the lock, because a slice that is found damaged is subtracted and added again.</summary>
+    public (long LiveBytes, int Damaged) UseOf(SliceSegment segment)
+    {
+        lock (_gate) return (segment.LiveBytes, segment.Damaged);
+    }
+
+    public void NoteChange(SliceSegment segment)
+    {
+        lock (_gate)
+        {
+            if (_segments.ContainsKey(segment.Sequence)) _changed.Add(segment);
+        }
+    }
+
+    /// <summary>The segments that may have become worth compacting since the last call.</summary>
+    public IReadOnlyCollection<SliceSegment> TakeChanged()
+    {
+        lock (_gate)
+        {
+            if (_changed.Count == 0) return [];
+
+            var changed = _changed;
+            _changed = [];
+            return changed;
+        }
     }
 
     public void NoteFound(int records)
@@ -92,7 +147,7 @@ internal sealed class SliceCatalog
         lock (_gate)
         {
             var old = _index[id];
-            if (old.State == SliceState.Live && place.State == SliceState.Damaged) _superseded[id] = place;
+            if (old.State == place.State ? old.Segment > place.Segment : old.State == SliceState.Live) _superseded[id] = place;
             else Replace(id, old, place);
         }
     }
@@ -146,12 +201,14 @@ internal sealed class SliceCatalog
     }
 
     /// <summary>Forgets a segment and the dead slices in it. The caller ends the catalog's use of its file.</summary>
-    public void Drop(SliceSegment segment)
+    public void Drop(SliceSegment segment, IReadOnlyList<FooterEntry> records)
     {
         lock (_gate)
         {
             _segments.Remove(segment.Sequence);
-            foreach (var (_, id, length) in segment.Records)
+            _sequences.Remove(segment.Sequence);
+            _changed.Remove(segment);
+            foreach (var (_, id, length) in records)
             {
                 if (length == 0) continue;
                 if (_superseded.TryGetValue(id, out var older) && older.Segment == segment.Sequence) _superseded.Remove(id);
@@ -161,19 +218,33 @@ internal sealed class SliceCatalog
         }
     }
 
-    public List<(SliceId Id, SlicePlace Place)> List(SliceId first, int max)
+    /// <summary>The slices in a segment, by offset. It looks at all slices of the node, so it is only for a damaged footer.</summary>
+    public List<FooterEntry> SearchRecords(SliceSegment segment)
     {
-        lock (_gate) return [.. _index.From(first).Where(s => s.Place.State != SliceState.Dead).Take(max)];
+        List<(SliceId Id, SlicePlace Place)> found = [], page;
+        for (var from = default(SliceId); ; from = page[^1].Id.Next())
+        {
+            lock (_gate) page = [.. _index.From(from).Take(PageSlices)];
+            found.AddRange(page.Where(IsInside));
+            if (page.Count < PageSlices) break;
+        }
+
+        lock (_gate) found.AddRange(_superseded.Select(older => (older.Key, older.Value)).Where(IsInside));
+        return [.. found.Select(one => new FooterEntry(one.Place.Offset, one.Id, one.Place.Length)).OrderBy(one => one.Offset)];
+
+        bool IsInside((SliceId Id, SlicePlace Place) slice) => slice.Place.Segment == segment.Sequence;
     }
 
-    /// <summary>Runs of intact slices from an id on; false when the list was cut.</summary>
+    /// <summary>Runs of intact slices from an id on; false when the list was cut. Long runs are cut too.</summary>
     public bool ListRuns(SliceId first, int runsMax, List<(SliceId First, ulong Count)> runs)
     {
         lock (_gate)
         {
+            var slicesLeft = Math.Max(runsMax, PageSlices);
             foreach (var (id, place) in _index.From(first))
             {
                 if (place.State != SliceState.Live) continue;
+                if (slicesLeft-- == 0) return false;
                 if (runs.Count > 0 && runs[^1] is var last && last.First.Epoch == id.Epoch
                     && last.First.Sequence + last.Count == id.Sequence)
                 {
@@ -212,6 +283,7 @@ internal sealed class SliceCatalog
     private void Uncount(SlicePlace place)
     {
         if (!_segments.TryGetValue(place.Segment, out var segment)) return;
+        _changed.Add(segment);
         if (place.State == SliceState.Damaged) segment.Damaged--;
         if (place.State is SliceState.Live or SliceState.Damaged) segment.LiveBytes -= place.RecordBytes;
     }

@@ -8,29 +8,27 @@ namespace Gateway.Replication.Slices;
 /// Commit thread.
 /// </summary>
 internal sealed class SliceCompaction(
-    SliceStoreOptions options, SliceCatalog catalog, SliceWriter writer, SliceReader reader, SliceReclaim reclaim)
+    CompactionChoice choice, SliceCatalog catalog, SliceWriter writer, SliceReader reader, SliceReclaim reclaim)
 {
     /// <summary>Segments of the full size never have so much to release at start.</summary>
     private const double UnusedShareMax = 0.05;
 
-    /// <summary>A segment with less is not worth a file, even when the space of the rest was released.</summary>
-    private const double LiveShareMin = 1.0 / 3;
-
     private readonly byte[] _buffer = GC.AllocateUninitializedArray<byte>(SliceLimits.BytesMax);
     private readonly List<(SliceId Id, SlicePlace From, SlicePlace To)> _moves = [];
     private SliceSegment? _chosen;
+    private IReadOnlyList<FooterEntry> _records = [];
     private int _nextRecord;
 
     /// <summary>The last call of <see cref="Move"/> left a segment without live slices.</summary>
     public bool HasEmptied { get; private set; }
 
-    /// <summary>Finds out what the segments found at start take, and gives back what they never used.</summary>
+    /// <summary>Finds out what the segments take that the start has read, and gives back what they never used.</summary>
     public void Measure()
     {
         foreach (var segment in catalog.Segments)
         {
             // One that cannot be opened now counts with its whole length.
-            if (!segment.IsSealed || !segment.File.TryHold()) continue;
+            if (!segment.IsSealed || segment.IsUnmeasured || !segment.File.TryHold()) continue;
             if (segment.Bytes - segment.End > segment.Bytes * UnusedShareMax) SliceWriter.ReleaseUnused(segment);
             segment.HeldBytes = Math.Min(segment.Bytes, segment.File.AllocatedBytes);
             segment.File.EndHold();
@@ -43,9 +41,8 @@ internal sealed class SliceCompaction(
     public bool DeleteDead(List<SliceId> forgotten, TimeSpan longest)
     {
         var began = Stopwatch.GetTimestamp();
-        foreach (var segment in catalog.Segments)
+        foreach (var segment in choice.FindEmpty())
         {
-            if (!segment.IsSealed || segment.LiveBytes > 0) continue;
             if (Stopwatch.GetElapsedTime(began) > longest || reclaim.Closing >= writer.ClosingMax) return false;
 
             // Readers that are under way could not open it any more, and the disk would free it on this thread.
@@ -64,14 +61,14 @@ internal sealed class SliceCompaction(
     public long Move(long bytesMax)
     {
         HasEmptied = false;
-        if (_chosen is null) (_chosen, _nextRecord) = (Choose(), 0);
+        if (_chosen is null) Choose();
         if (_chosen is not { } chosen) return 0;
 
         long moved = 0;
         var mayGoOn = true;
-        for (; mayGoOn && moved < bytesMax && _nextRecord < chosen.Records.Count; _nextRecord++)
+        for (; mayGoOn && moved < bytesMax && _nextRecord < _records.Count; _nextRecord++)
         {
-            var (offset, id, length) = chosen.Records[_nextRecord];
+            var (offset, id, length) = _records[_nextRecord];
             var place = length == 0 ? default : catalog.Find(id);
             if (place.State != SliceState.Live || place.Segment != chosen.Sequence || place.Offset != offset) continue;
 
@@ -83,7 +80,7 @@ internal sealed class SliceCompaction(
         foreach (var (id, from, to) in _moves) catalog.Move(id, from, to);
         _moves.Clear();
         HasEmptied = chosen.LiveBytes == 0;
-        if (!mayGoOn || HasEmptied || _nextRecord == chosen.Records.Count) _chosen = null;
+        if (!mayGoOn || HasEmptied || _nextRecord == _records.Count) _chosen = null;
         return moved;
     }
 
@@ -100,22 +97,10 @@ internal sealed class SliceCompaction(
         return true;
     }
 
-    private SliceSegment? Choose()
+    private void Choose()
     {
-        SliceSegment? chosen = null;
-        foreach (var segment in catalog.Segments)
-        {
-            if (!segment.IsSealed || segment.Damaged > 0 || segment.LiveBytes == 0) continue;
-            if (segment.LiveBytes > segment.HeldBytes * (1 - options.DeadShareMax)
-                && segment.LiveBytes > segment.Bytes * LiveShareMin)
-            {
-                continue;
-            }
-
-            if (chosen is null || segment.LiveBytes < chosen.LiveBytes) chosen = segment;
-        }
-
-        return chosen;
+        if (choice.FindThinnest() is { } thinnest && reader.ReadRecords(thinnest) is { } records)
+            (_chosen, _records, _nextRecord) = (thinnest, records, 0);
     }
 
     /// <summary>
@@ -124,8 +109,11 @@ internal sealed class SliceCompaction(
     /// </summary>
     private bool TryDelete(SliceSegment segment, List<SliceId> forgotten)
     {
-        var scan = new SliceScan(segment);
-        scan.ReadAllDiscards();
+        Invariant.Holds(catalog.UseOf(segment).LiveBytes == 0, "A segment that is deleted has no live slice.");
+        var unread = segment.AsUnread();
+        var scan = new SliceScan(unread);
+        scan.Run();
+        var records = unread.IsSealed ? unread.Records : catalog.SearchRecords(segment);
         var kept = scan.Discarded.Where(id => catalog.IsDeadOutside(id, segment)).ToList();
         if (kept.Count > 0)
         {
@@ -133,12 +121,13 @@ internal sealed class SliceCompaction(
             writer.Flush();
         }
 
-        foreach (var (_, id, length) in segment.Records)
+        foreach (var (_, id, length) in records)
         {
             if (length > 0 && !catalog.IsDeadOutside(id, segment)) forgotten.Add(id);
         }
 
-        writer.Delete(segment);
+        writer.Delete(segment, records);
+        choice.Forget(segment);
         reclaim.Close(segment);
         return true;
     }

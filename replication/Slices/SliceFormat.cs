@@ -30,13 +30,20 @@ internal static class SliceFormat
 
     public const string PartialName = "slices-new.partial";
 
-    public static bool TryParseName(string name, out uint sequence)
+    public const string PartialIndexName = "slices-index.partial";
+
+    public static string IndexName(uint number) => string.Create(CultureInfo.InvariantCulture, $"slices-{number:x8}.index");
+
+    public static bool TryParseName(string name, out uint sequence) => TryParse(name, ".segment", out sequence);
+
+    public static bool TryParseIndexName(string name, out uint number) => TryParse(name, ".index", out number);
+
+    private static bool TryParse(string name, string extension, out uint number)
     {
-        sequence = 0;
-        return name.Length == 23 && name.StartsWith("slices-", StringComparison.Ordinal)
-            && name.EndsWith(".segment", StringComparison.Ordinal)
-            && uint.TryParse(
-                name.AsSpan(7, 8), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out sequence);
+        number = 0;
+        return name.Length == 15 + extension.Length && name.StartsWith("slices-", StringComparison.Ordinal)
+            && name.EndsWith(extension, StringComparison.Ordinal)
+            && uint.TryParse(name.AsSpan(7, 8), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out number);
     }
 
     public static void WriteTrailer(Span<byte> to, uint sequence, long footerOffset, int entries, uint footerCrc)

@@ -39,17 +39,12 @@ internal readonly record struct SlicePlace
     public SlicePlace As(SliceState state) => new(Segment, Offset, Length, state);
 }
 
-/// <summary>
-/// All slices of a node by id: per epoch, chunks of places that are dense because sequence numbers are. Not thread-safe.
-/// </summary>
+/// <summary>All slices of a node by id. Not thread-safe.</summary>
 internal sealed class SliceIndex
 {
-    private const int ChunkSlices = 512;
-
-    private readonly SortedDictionary<ulong, SortedDictionary<ulong, Chunk>> _epochs = [];
-
-    /// <summary>The chunk used last: at a start, slices come in the order of their ids, millions of them.</summary>
-    private (ulong Epoch, ulong Number, Chunk? Chunk) _last;
+    // Both go by the first id of a chunk.
+    private readonly Dictionary<SliceId, SliceChunk> _chunks = [];
+    private readonly SortedSet<SliceId> _order = [];
 
     public long Live { get; private set; }
 
@@ -59,69 +54,44 @@ internal sealed class SliceIndex
 
     public SlicePlace this[SliceId id]
     {
-        get
-        {
-            return Find(id) is { } chunk ? chunk.Places[id.Sequence % ChunkSlices] : default;
-        }
+        get => _chunks.TryGetValue(ChunkOf(id), out var chunk) ? chunk[SlotOf(id)] : default;
 
         set
         {
-            var chunk = Find(id) ?? AddChunk(id);
-            ref var place = ref chunk.Places[id.Sequence % ChunkSlices];
-            Count(place, -1);
-            if (place.State != SliceState.None) chunk.Used--;
-            place = value;
+            var first = ChunkOf(id);
+            if (!_chunks.TryGetValue(first, out var chunk))
+            {
+                _chunks.Add(first, chunk = new SliceChunk());
+                _order.Add(first);
+            }
+
+            Count(chunk[SlotOf(id)], -1);
+            chunk[SlotOf(id)] = value;
             Count(value, 1);
-            if (value.State != SliceState.None) chunk.Used++;
-            if (chunk.Used == 0) RemoveChunk(id);
+            if (chunk.Count > 0) return;
+
+            _chunks.Remove(first);
+            _order.Remove(first);
         }
     }
 
     /// <summary>Slices in the order of their ids, from one on.</summary>
-    public IEnumerable<(SliceId Id, SlicePlace Place)> From(SliceId first)
+    public IEnumerable<(SliceId Id, SlicePlace Place)> From(SliceId from)
     {
-        foreach (var (epoch, chunks) in _epochs)
+        foreach (var first in _order.GetViewBetween(ChunkOf(from), SliceId.MaxValue))
         {
-            if (epoch < first.Epoch) continue;
-            var start = epoch == first.Epoch ? first.Sequence : 0;
-            foreach (var (number, chunk) in chunks)
+            var chunk = _chunks[first];
+            for (var slot = first < from ? SlotOf(from) : 0; slot < SliceChunk.Slots; slot++)
             {
-                if (number < start / ChunkSlices) continue;
-                for (var at = 0; at < ChunkSlices; at++)
-                {
-                    var sequence = number * ChunkSlices + (ulong)at;
-                    if (sequence >= start && chunk.Places[at].State != SliceState.None)
-                        yield return (new SliceId(epoch, sequence), chunk.Places[at]);
-                }
+                if (chunk[slot] is { State: not SliceState.None } place)
+                    yield return (first with { Sequence = first.Sequence + (ulong)slot }, place);
             }
         }
     }
 
-    private Chunk? Find(SliceId id)
-    {
-        var number = id.Sequence / ChunkSlices;
-        if (_last.Chunk is { } last && _last.Epoch == id.Epoch && _last.Number == number) return last;
-        if (!_epochs.TryGetValue(id.Epoch, out var chunks) || !chunks.TryGetValue(number, out var chunk)) return null;
+    private static int SlotOf(SliceId id) => (int)(id.Sequence % SliceChunk.Slots);
 
-        _last = (id.Epoch, number, chunk);
-        return chunk;
-    }
-
-    private Chunk AddChunk(SliceId id)
-    {
-        if (!_epochs.TryGetValue(id.Epoch, out var chunks)) _epochs.Add(id.Epoch, chunks = []);
-        var chunk = new Chunk();
-        chunks.Add(id.Sequence / ChunkSlices, chunk);
-        return chunk;
-    }
-
-    private void RemoveChunk(SliceId id)
-    {
-        _last = default;
-        var chunks = _epochs[id.Epoch];
-        chunks.Remove(id.Sequence / ChunkSlices);
-        if (chunks.Count == 0) _epochs.Remove(id.Epoch);
-    }
+    private static SliceId ChunkOf(SliceId id) => id with { Sequence = id.Sequence - (ulong)SlotOf(id) };
 
     private void Count(SlicePlace place, int sign)
     {
@@ -129,12 +99,5 @@ internal sealed class SliceIndex
         if (place.State is not (SliceState.Live or SliceState.Damaged)) return;
         Live += sign;
         LiveBytes += sign * (long)place.Length;
-    }
-
-    private sealed class Chunk
-    {
-        public SlicePlace[] Places { get; } = new SlicePlace[ChunkSlices];
-
-        public int Used { get; set; }
     }
 }

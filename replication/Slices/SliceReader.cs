@@ -1,4 +1,3 @@
-using System.Buffers;
 using Gateway.Replication.Checksums;
 using Gateway.Replication.Disks;
 
@@ -101,32 +100,19 @@ internal sealed class SliceReader(SliceCatalog catalog)
         }
     }
 
-    public SliceId Scrub(SliceId from, long bytesMax, int damagedMax, List<SliceId> damaged, out long bytesRead)
+    /// <summary>The records of a segment that the caller uses, by offset. Null if the process has too many open files.</summary>
+    public IReadOnlyList<FooterEntry>? ReadRecords(SliceSegment segment)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(SliceLimits.BytesMax);
-        var next = Scrub(from, bytesMax, damagedMax, damaged, buffer, out bytesRead);
-        ArrayPool<byte>.Shared.Return(buffer);
-        return next;
-    }
+        if (segment.CopyRecords() is { } records) return records;
 
-    private SliceId Scrub(SliceId from, long bytesMax, int damagedMax, List<SliceId> damaged, Span<byte> buffer, out long bytesRead)
-    {
-        const int pageSlices = 256;
-        bytesRead = 0;
-        while (true)
+        try
         {
-            var page = catalog.List(from, pageSlices);
-            foreach (var (id, place) in page)
-            {
-                if (bytesRead >= bytesMax || damaged.Count >= damagedMax) return id;
-                var outcome = Verify(id, out _, out _, buffer).Outcome;
-                bytesRead += place.RecordBytes;
-                if (outcome == SliceOutcome.Failed) return id;
-                if (outcome == SliceOutcome.Damaged) damaged.Add(id);
-            }
-
-            if (page.Count < pageSlices) return default;
-            from = new SliceId(page[^1].Id.Epoch, page[^1].Id.Sequence + 1);
+            var unread = segment.AsUnread();
+            return new SliceScan(unread).ReadFooter() ? unread.Records : catalog.SearchRecords(segment);
+        }
+        catch (DiskException failure)
+        {
+            return failure.Fault == DiskFault.TooManyFiles ? null : catalog.SearchRecords(segment);
         }
     }
 

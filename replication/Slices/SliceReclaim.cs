@@ -10,7 +10,7 @@ namespace Gateway.Replication.Slices;
 /// deleted segment takes as long as hundreds of flushes. So this is not done on the commit thread, for which writers wait.
 /// </summary>
 /// <remarks>The commit thread hands work over. One other thread runs <see cref="Run"/>.</remarks>
-internal sealed class SliceReclaim(IDisk disk)
+internal sealed class SliceReclaim(IDisk disk, SliceCatalog catalog)
 {
     /// <summary>The space of further holes waits for compaction.</summary>
     private const int HolesMax = 256 << 10;
@@ -53,6 +53,7 @@ internal sealed class SliceReclaim(IDisk disk)
         if (Volatile.Read(ref _pending) >= HolesMax) return;
 
         segment.AddHeldBytes(-bytes);
+        catalog.NoteChange(segment);
         _holes.Enqueue((segment, offset, bytes));
         NoteWork();
     }
@@ -112,13 +113,16 @@ internal sealed class SliceReclaim(IDisk disk)
         return Interlocked.Decrement(ref _pending) > 0;
     }
 
-    private static void Punch(SliceSegment segment, long offset, long bytes)
+    private void Punch(SliceSegment segment, long offset, long bytes)
     {
         if (!segment.TryUse()) return;
 
         try
         {
-            if (!segment.File.TryRelease(offset, bytes)) segment.AddHeldBytes(bytes);
+            if (segment.File.TryRelease(offset, bytes)) return;
+
+            segment.AddHeldBytes(bytes);
+            catalog.NoteChange(segment);
         }
         finally
         {

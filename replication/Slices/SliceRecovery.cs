@@ -2,52 +2,69 @@ using Gateway.Replication.Disks;
 
 namespace Gateway.Replication.Slices;
 
-/// <summary>Builds the catalog from the segment files at start.</summary>
-internal static class SliceRecovery
+/// <summary>Builds the catalog at start: from the index, and from the segments that it lacks.</summary>
+internal sealed class SliceRecovery(IDisk disk, SliceStoreOptions options, SliceCatalog catalog, SliceWriter writer)
 {
-    public static void Run(IDisk disk, SliceStoreOptions options, SliceCatalog catalog, SliceWriter writer)
+    private readonly SortedSet<uint> _unread = [];
+    private readonly List<SliceSegment> _unsealed = [];
+    private readonly List<List<SliceId>> _discarded = [];
+    private SliceSegment? _open;
+    private uint _lastSequence;
+
+    public void Run(SegmentIndex index)
     {
-        var sequences = new List<uint>();
-        foreach (var name in disk.List())
+        var names = disk.List();
+        foreach (var name in names)
         {
             if (name == SliceFormat.PartialName) disk.Delete(name);
-            if (SliceFormat.TryParseName(name, out var sequence)) sequences.Add(sequence);
+            if (SliceFormat.TryParseName(name, out var sequence)) _unread.Add(sequence);
         }
 
-        sequences.Sort();
-        SliceSegment? open = null;
-        var unsealed = new List<SliceSegment>();
-        var discarded = new List<SliceId>();
-        foreach (var sequence in sequences)
-        {
-            var file = SliceSegment.FileOf(disk, sequence, options.Files);
-            var segment = new SliceSegment(sequence, file, file.Length);
-            catalog.Add(segment);
-            var scan = new SliceScan(segment, options.Suspect);
-            scan.Run();
-            foreach (var (id, place) in scan.Slices) catalog.Load(id, place);
-            discarded.AddRange(scan.Discarded);
-            catalog.NoteFound(scan.LostRecords);
-            if (segment.IsSealed) continue;
-
-            var isOpen = sequence == sequences[^1] && !scan.IsTorn && !options.Suspect
-                && segment.Bytes == options.SegmentBytes;
-            if (isOpen) open = segment;
-            else unsealed.Add(segment);
-        }
-
-        foreach (var id in discarded) catalog.Discard(id);
+        _lastSequence = _unread.Max;
+        index.Load(names, Take);
+        foreach (var sequence in _unread) Scan(sequence);
+        foreach (var id in _discarded.SelectMany(ids => ids)) catalog.Discard(id);
         catalog.NoteFound(catalog.Totals.Damaged);
-        Settle(writer, open, unsealed);
-        writer.Resume(open, sequences.Count == 0 ? 1 : sequences[^1] + 1);
+
+        // What the scan accepted may have been in the page cache only.
+        _open?.File.Sync();
+        if (_open is not null) _open.DurableEnd = _open.End;
+        foreach (var segment in _unsealed) writer.Seal(segment);
+        writer.Flush();
+        writer.Resume(_open, _lastSequence + 1);
     }
 
-    private static void Settle(SliceWriter writer, SliceSegment? open, List<SliceSegment> unsealed)
+    private SliceSegment? Take(SegmentSummary summary)
     {
-        // What the scan accepted may have been in the page cache only.
-        open?.File.Sync();
-        if (open is not null) open.DurableEnd = open.End;
-        foreach (var segment in unsealed) writer.Seal(segment);
-        writer.Flush();
+        // Also for a segment that is gone: a new one with its sequence would be taken for it.
+        _lastSequence = Math.Max(_lastSequence, summary.Sequence);
+        if (!_unread.Remove(summary.Sequence)) return null;
+
+        var file = SliceSegment.FileOf(disk, summary.Sequence, options.Files);
+        var segment = new SliceSegment(summary.Sequence, file, summary.Bytes) { HasEndMark = summary.HasEndMark, IsUnmeasured = true };
+        segment.MakeFinal();
+        catalog.Add(segment);
+        Load(summary.Slices, summary.Discarded);
+        return segment;
+    }
+
+    private void Scan(uint sequence)
+    {
+        var file = SliceSegment.FileOf(disk, sequence, options.Files);
+        var segment = new SliceSegment(sequence, file, file.Length);
+        catalog.Add(segment);
+        var scan = new SliceScan(segment, options.Suspect);
+        scan.Run();
+        Load(scan.Slices, scan.Discarded);
+        catalog.NoteFound(scan.LostRecords);
+        if (segment.IsSealed) writer.MakeFinal(segment);
+        else if (sequence == _lastSequence && !scan.IsTorn && !options.Suspect && segment.Bytes == options.SegmentBytes) _open = segment;
+        else _unsealed.Add(segment);
+    }
+
+    private void Load(List<(SliceId Id, SlicePlace Place)> slices, List<SliceId> discarded)
+    {
+        foreach (var (id, place) in slices) catalog.Load(id, place);
+        _discarded.Add(discarded);
     }
 }

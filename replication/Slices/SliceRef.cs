@@ -10,6 +10,11 @@ public readonly record struct SliceId(ulong Epoch, ulong Sequence) : IComparable
 {
     public const int Bytes = 16;
 
+    /// <summary>Above the id of every slice.</summary>
+    public static SliceId MaxValue => new(ulong.MaxValue, ulong.MaxValue);
+
+    public SliceId Next() => new(Epoch, Sequence + 1);
+
     public int CompareTo(SliceId other) =>
         Epoch != other.Epoch ? Epoch.CompareTo(other.Epoch) : Sequence.CompareTo(other.Sequence);
 

@@ -8,7 +8,7 @@ namespace Gateway.Replication.Slices;
 /// Only in sealed segments: in an open one bytes that are gone would look like a torn write to the next start. The header stays, so
 /// that the records behind it are found when the footer rots.
 /// </remarks>
-internal sealed class SliceRelease(SliceCatalog catalog, SliceWriter writer, SliceReclaim reclaim, int bytesMin = SliceRelease.BytesMin)
+internal sealed class SliceRelease(SliceCatalog catalog, SliceReclaim reclaim, int bytesMin = SliceRelease.BytesMin)
 {
     /// <summary>What is beyond it waits for compaction.</summary>
     private const int QueuedMax = 256 << 10;
@@ -38,10 +38,12 @@ internal sealed class SliceRelease(SliceCatalog catalog, SliceWriter writer, Sli
         {
             var id = _queue.Dequeue();
             if (catalog.FindDead(id, out var place) is not { } segment || place.Length < bytesMin) continue;
-            if (!writer.IsSealedForGood(segment))
+
+            // With footer and end mark on the medium, no start takes bytes that are missing in a record for a torn write.
+            if (segment is not { IsFinal: true, HasEndMark: true })
             {
                 // One that was sealed by an older version waits for compaction.
-                if (!segment.IsSealed || segment.HasEndMark) _queue.Enqueue(id);
+                if (!segment.IsFinal) _queue.Enqueue(id);
                 continue;
             }
 

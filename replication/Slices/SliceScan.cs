@@ -35,7 +35,12 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
 
     public void Run()
     {
-        if (ReadFooter()) return;
+        if (ReadFooter())
+        {
+            ReadAllDiscards();
+            return;
+        }
+
         var found = FindRecords();
         var provenEnd = found.Count == 0 ? 0 : found.Max(r => r.DurableEnd);
         foreach (var record in found)
@@ -88,7 +93,8 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
         return Headers.AsSpan((int)(offset - _headersOffset), SliceRecord.HeaderBytes);
     }
 
-    private bool ReadFooter()
+    /// <summary>Reads the records without their discards. False if there is no intact footer.</summary>
+    public bool ReadFooter()
     {
         var trailer = new byte[SliceFormat.TrailerBytes];
         if (segment.File.ReadMedium(segment.Bytes - SliceFormat.BlockBytes, trailer) < trailer.Length
@@ -111,9 +117,9 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
             var recordOffset = BinaryPrimitives.ReadInt64LittleEndian(entry[16..]);
             var length = BinaryPrimitives.ReadInt32LittleEndian(entry[24..]);
             var isDamaged = BinaryPrimitives.ReadInt32LittleEndian(entry[28..]) != 0;
-            segment.Records.Add((recordOffset, id, length));
-            if (length == 0) ReadDiscards(recordOffset);
-            else Add(id, recordOffset, length, isDamaged);
+            segment.AddRecord(recordOffset, id, length);
+            segment.HasEndMark = offset > recordOffset + SliceRecord.BytesOf(length);
+            if (length > 0) Add(id, recordOffset, length, isDamaged);
         }
 
         return true;
@@ -165,7 +171,7 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
     {
         if (record.Kind == SliceRecordKind.Discards)
         {
-            segment.Records.Add((record.Offset, default, 0));
+            segment.AddRecord(record.Offset, default, 0);
             segment.End = record.End;
             ReadDiscards(record.Offset);
             return true;
@@ -174,7 +180,7 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
         var isIntact = !readsAll && record.End <= provenEnd || IsDataIntact(record);
         if (!isIntact && record.End > provenEnd) return false;
 
-        segment.Records.Add((record.Offset, record.Slice.Id, record.Slice.Length));
+        segment.AddRecord(record.Offset, record.Slice.Id, record.Slice.Length);
         segment.End = record.End;
         Add(record.Slice.Id, record.Offset, record.Slice.Length, !isIntact);
         return true;

@@ -2,6 +2,9 @@ using Gateway.Replication.Disks;
 
 namespace Gateway.Replication.Slices;
 
+/// <summary>A record as the footer lists it. One of discards has no id and no length.</summary>
+internal readonly record struct FooterEntry(long Offset, SliceId Id, int Length);
+
 /// <summary>One segment file with its share of live bytes.</summary>
 /// <remarks>
 /// The commit thread changes it, under the store's lock where readers look. A reader holds a use of the file, so that
@@ -9,6 +12,7 @@ namespace Gateway.Replication.Slices;
 /// </remarks>
 internal sealed class SliceSegment(uint sequence, CachedFile file, long bytes)
 {
+    private readonly List<FooterEntry> _records = [];
     private int _uses = 1;
     private long _heldBytes = bytes;
 
@@ -27,6 +31,12 @@ internal sealed class SliceSegment(uint sequence, CachedFile file, long bytes)
 
     public bool IsSealed { get; set; }
 
+    /// <summary>It is sealed and flushed. Its records are no longer in memory.</summary>
+    public bool IsFinal { get; private set; }
+
+    /// <summary><see cref="HeldBytes"/> is only an upper bound, because the file was not opened at the start.</summary>
+    public bool IsUnmeasured { get; set; }
+
     /// <summary>What the disk gets back with the file: less than its length when space in it was released.</summary>
     public long HeldBytes
     {
@@ -40,11 +50,38 @@ internal sealed class SliceSegment(uint sequence, CachedFile file, long bytes)
     /// <summary>A live slice in it is damaged: it is not compacted before the repair.</summary>
     public int Damaged { get; set; }
 
-    /// <summary>Footer entries: offset and id of every record; an id of zeros for discards.</summary>
-    public List<(long Offset, SliceId Id, int Length)> Records { get; } = [];
+    /// <summary>For the commit thread. Empty once the segment is final.</summary>
+    public IReadOnlyList<FooterEntry> Records => _records;
+
+    public long FooterBytes { get; private set; }
 
     /// <summary>It ends with the <see cref="SliceFormat.EndMark"/>, as those of older versions do not.</summary>
-    public bool HasEndMark => Records.Count > 0 && End > Records[^1].Offset + SliceRecord.BytesOf(Records[^1].Length);
+    public bool HasEndMark { get; set; }
+
+    public void AddRecord(long offset, SliceId id, int length)
+    {
+        lock (_records) _records.Add(new FooterEntry(offset, id, length));
+        FooterBytes += SliceFormat.FooterEntryBytes;
+    }
+
+    /// <summary>Any thread. Null once the segment is final.</summary>
+    public FooterEntry[]? CopyRecords()
+    {
+        lock (_records) return IsFinal ? null : [.. _records];
+    }
+
+    public void MakeFinal()
+    {
+        lock (_records)
+        {
+            IsSealed = IsFinal = true;
+            _records.Clear();
+            _records.TrimExcess();
+        }
+    }
+
+    /// <summary>The same file without what is known of it, for another <see cref="SliceScan"/>.</summary>
+    public SliceSegment AsUnread() => new(Sequence, File, Bytes);
 
     /// <summary>Space for one more record, its footer entry, and what ends a segment.</summary>
     public bool HasSpaceFor(long recordBytes) => HasSpaceForEnd(recordBytes, Records.Count + 1);

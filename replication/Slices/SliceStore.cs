@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Gateway.Replication.Disks;
 
 namespace Gateway.Replication.Slices;
@@ -34,11 +35,15 @@ public sealed class SliceStore : IDisposable
     private readonly Action<Exception> _failed;
     private readonly SliceCatalog _catalog = new();
     private readonly SliceReader _reader;
+    private readonly SliceScrub _scrub;
+    private readonly SegmentIndex _index;
     private readonly WorkQueue<SliceWrite> _queue = new(QueuedWritesMax);
     private readonly SliceCommitLoop _loop;
     private readonly SliceReclaim _reclaim;
     private readonly Thread _thread;
     private readonly Thread _reclaimThread;
+    private readonly Thread _indexThread;
+    private volatile ExceptionDispatchInfo? _indexFailure;
     private volatile bool _isFailed;
     private volatile SliceSpace _freeSpace;
 
@@ -48,15 +53,19 @@ public sealed class SliceStore : IDisposable
         _options = options;
         _failed = failed;
         _reader = new SliceReader(_catalog);
-        var writer = new SliceWriter(disk, options, _catalog);
-        SliceRecovery.Run(disk, options, _catalog, writer);
-        _reclaim = new SliceReclaim(disk);
-        var compaction = new SliceCompaction(options, _catalog, writer, _reader, _reclaim);
-        _loop = new SliceCommitLoop(_catalog, writer, compaction, new SliceRelease(_catalog, writer, _reclaim), _reclaim);
+        _scrub = new SliceScrub(_catalog, _reader);
+        _index = new SegmentIndex(disk, options);
+        var writer = new SliceWriter(disk, options, _catalog, _index);
+        new SliceRecovery(disk, options, _catalog, writer).Run(_index);
+        _reclaim = new SliceReclaim(disk, _catalog);
+        var compaction = new SliceCompaction(new CompactionChoice(options, _catalog), _catalog, writer, _reader, _reclaim);
+        _loop = new SliceCommitLoop(_catalog, writer, compaction, new SliceRelease(_catalog, _reclaim), _reclaim);
         _freeSpace = writer.FreeSpace;
         _thread = new Thread(Run) { IsBackground = true, Name = "slices" };
         _reclaimThread = new Thread(_reclaim.Run) { IsBackground = true, Name = "reclaim" };
+        _indexThread = new Thread(KeepIndex) { IsBackground = true, Name = "slice index" };
         _thread.Start();
+        _indexThread.Start();
         _reclaimThread.Start();
     }
 
@@ -130,28 +139,29 @@ public sealed class SliceStore : IDisposable
         _queue.Nudge();
     }
 
-    /// <summary>
-    /// Runs of intact slices in ascending order, from an id on. False when there are more than <paramref name="runsMax"/>.
-    /// </summary>
+    /// <summary>Runs of intact slices in ascending order, from an id on. False when more slices follow.</summary>
     public bool Inventory(SliceId from, int runsMax, List<(SliceId First, ulong Count)> runs) =>
         _catalog.ListRuns(from, runsMax, runs);
 
-    /// <summary>Checks slices on the medium from an id on. Waits for the disk.</summary>
+    /// <summary>Checks slices on the medium. Waits for the disk.</summary>
+    /// <param name="from">The result of an earlier call, also from before a restart. The default value begins a round.</param>
     /// <param name="bytesMax">Stops after about this many bytes.</param>
     /// <param name="damagedMax">Stops after this many damaged slices.</param>
     /// <param name="damaged">Receives the damaged slices, including those already known.</param>
-    /// <returns>The id at which to continue; the default value at the end.</returns>
+    /// <returns>The position at which to continue; the default value at the end.</returns>
     public SliceId Scrub(SliceId from, long bytesMax, int damagedMax, List<SliceId> damaged, out long bytesRead)
     {
         bytesRead = 0;
-        return _isFailed ? default : _reader.Scrub(from, bytesMax, damagedMax, damaged, out bytesRead);
+        return _isFailed ? default : _scrub.Run(from, bytesMax, damagedMax, damaged, out bytesRead);
     }
 
     public void Dispose()
     {
         _queue.Close();
         if (Thread.CurrentThread != _thread) _thread.Join();
+        _index.Stop();
         _reclaim.Stop();
+        _indexThread.Join();
         _reclaimThread.Join();
         _reclaim.CloseAll();
         _catalog.Close();
@@ -171,6 +181,7 @@ public sealed class SliceStore : IDisposable
                 _loop.DropSpares();
                 group.Clear();
                 _loop.KeepHouse();
+                _indexFailure?.Throw();
             }
 
             _loop.Commit(group);
@@ -182,6 +193,18 @@ public sealed class SliceStore : IDisposable
             foreach (var write in group) write.Complete(SliceOutcome.Failed);
             while (_queue.TryTake(out var write)) write.Complete(SliceOutcome.Failed);
             _failed(e);
+        }
+    }
+
+    private void KeepIndex()
+    {
+        try
+        {
+            _index.Run();
+        }
+        catch (Exception e)
+        {
+            _indexFailure = ExceptionDispatchInfo.Capture(e);
         }
     }
 

@@ -25,6 +25,12 @@ public sealed record SliceStoreOptions
     /// <summary>Slices taken into one group at most, so that the first does not wait for too many others.</summary>
     public int GroupBytesMax { get; init; } = 32 << 20;
 
+    /// <summary>The index is written when it lacks this many final segments.</summary>
+    public int UnindexedMax { get; init; } = 16;
+
+    /// <summary>Files of the index are merged until they have this size.</summary>
+    public int IndexFileBytes { get; init; } = 1 << 20;
+
     /// <summary>The previous process had a failed write or flush: its open segment is sealed.</summary>
     public bool Suspect { get; init; }
 

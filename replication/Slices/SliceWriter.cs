@@ -13,7 +13,7 @@ namespace Gateway.Replication.Slices;
 /// double the bytes that reach the disk. A full disk shows when a segment is allocated, never inside one. What a sealed one
 /// did not need goes back to the disk, so that slices of any length fill it.
 /// </remarks>
-internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCatalog catalog)
+internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCatalog catalog, SegmentIndex index)
 {
     private readonly byte[] _header = new byte[SliceRecord.HeaderBytes];
     private readonly uint[] _crcs = new uint[SliceLimits.BytesMax / SliceLimits.BlockBytes];
@@ -42,9 +42,6 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
             return new SliceSpace(free < 0 ? free : free / least * least, Math.Max(0, open));
         }
     }
-
-    /// <summary>Footer and end mark are on the medium: no start takes bytes that are missing in a record for a torn write.</summary>
-    public bool IsSealedForGood(SliceSegment segment) => segment is { IsSealed: true, HasEndMark: true } && !_touched.Contains(segment);
 
     /// <summary>Puts one slice where the next flush makes it durable. NoSpace and Failed leave everything as it was.</summary>
     /// <param name="knownCrcs">The checksums of all blocks, or empty.</param>
@@ -107,9 +104,18 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         {
             segment.File.Sync();
             segment.DurableEnd = segment.End;
+            if (segment.IsSealed) MakeFinal(segment);
         }
 
         _touched.Clear();
+    }
+
+    /// <summary>Hands a segment whose footer is on the medium to compaction and to the index.</summary>
+    public void MakeFinal(SliceSegment segment)
+    {
+        segment.MakeFinal();
+        catalog.NoteChange(segment);
+        index.NoteFinal(segment);
     }
 
     /// <summary>Lists the records at the end of the segment, so that the next start need not read it.</summary>
@@ -123,8 +129,9 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         }
 
         // One that an older version filled may have no space.
-        if (segment.HasSpaceForEnd()) segment.End = WriteDiscards(segment, [SliceFormat.EndMark]);
-        var footer = new byte[segment.Records.Count * SliceFormat.FooterEntryBytes];
+        segment.HasEndMark = segment.HasSpaceForEnd();
+        if (segment.HasEndMark) segment.End = WriteDiscards(segment, [SliceFormat.EndMark]);
+        var footer = new byte[segment.FooterBytes];
         for (var i = 0; i < segment.Records.Count; i++)
         {
             var (offset, id, length) = segment.Records[i];
@@ -152,17 +159,18 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
     /// <summary>Gives back what a sealed segment has between footer and trailer.</summary>
     public static void ReleaseUnused(SliceSegment segment)
     {
-        var footerEnd = segment.End + SliceFormat.AlignUp(segment.Records.Count * (long)SliceFormat.FooterEntryBytes);
+        var footerEnd = segment.End + SliceFormat.AlignUp(segment.FooterBytes);
         var unused = segment.Bytes - SliceFormat.BlockBytes - footerEnd;
         if (unused > 0 && segment.File.TryRelease(footerEnd, unused)) segment.HeldBytes = segment.Bytes - unused;
     }
 
     /// <summary>Deletes the file of a segment without live slices. The caller holds it open, and ends the catalog's use.</summary>
-    public void Delete(SliceSegment segment)
+    public void Delete(SliceSegment segment, IReadOnlyList<FooterEntry> records)
     {
         disk.Delete(segment.Name);
         disk.SyncDirectory();
-        catalog.Drop(segment);
+        catalog.Drop(segment, records);
+        index.NoteDeleted(segment);
     }
 
     /// <summary>Asks the file system to count the space of deleted segments as free.</summary>
@@ -188,7 +196,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
 
     private void Advance(SliceSegment active, long end, SliceId id, int length)
     {
-        active.Records.Add((active.End, id, length));
+        active.AddRecord(active.End, id, length);
         active.End = end;
         Touch(active);
     }

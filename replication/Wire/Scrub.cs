@@ -7,7 +7,7 @@ namespace Gateway.Replication.Wire;
 /// it sets the rate, and goes on where the node stopped.
 /// </summary>
 /// <param name="Volume">The volume.</param>
-/// <param name="From">First slice to look at; the default value begins a round.</param>
+/// <param name="From">The position from the last reply, which only the node interprets; the default value begins a round.</param>
 /// <param name="BytesMax">Stop after about so many bytes.</param>
 public readonly record struct ScrubRequest(Guid Volume, SliceId From, int BytesMax) : IWireMessage<ScrubRequest>
 {

@@ -330,10 +330,10 @@ public sealed class SliceStoreTest
             for (ulong i = 1; i <= 60; i++) CheckReads(reader == 0 ? i : 61 - i, 40_000);
         })));
         _store.Discard([.. Enumerable.Range(1, 6).Select(i => Ref((ulong)i, 1).Id)]);
-        await Until(() => _disk.List().Count <= 54);
+        await Until(() => _disk.List().Count(name => SliceFormat.TryParseName(name, out _)) <= 54);
 
-        // Beyond the limit: what readers and the writer are using, and deleted segments until their space is given back.
-        Assert.That(disk.OpenMax, Is.LessThanOrEqualTo(8));
+        // Beyond the limit: what readers, the writer and the index are using, and deleted segments until their space is given back.
+        Assert.That(disk.OpenMax, Is.LessThanOrEqualTo(9));
         Assert.That(disk.HasClosedUnflushed, Is.False);
     }
 
@@ -347,10 +347,13 @@ public sealed class SliceStoreTest
         var (buffer, damaged) = (new byte[SliceLimits.BytesMax], new List<SliceId>());
         Assert.That(_store.Read(Ref(1, 40_000), 0, buffer.AsSpan(0, 40_000), []), Is.EqualTo(SliceOutcome.Failed));
         Assert.That(_store.Verify(Ref(1, 1).Id, buffer).Outcome, Is.EqualTo(SliceOutcome.Failed));
-        Assert.That(_store.Scrub(default, long.MaxValue, 10, damaged, out _), Is.EqualTo(Ref(1, 1).Id));
+        var position = _store.Scrub(default, long.MaxValue, 10, damaged, out _);
+        Assert.That(position, Is.Not.Default);
         Assert.That(await Write(11, 40_000), Is.EqualTo(SliceOutcome.Failed));
 
         disk.HasTooManyFiles = false;
+        _store.Scrub(position, long.MaxValue, 10, damaged, out var scrubbed);
+        Assert.That(scrubbed, Is.EqualTo(10 * SliceRecord.BytesOf(40_000)));
         Assert.That(await Write(11, 40_000), Is.EqualTo(SliceOutcome.Ok));
         for (ulong i = 1; i <= 11; i++) CheckReads(i, 40_000);
         Assert.That((damaged.Count, _store.Status.DamageFound), Is.EqualTo((0, 0L)));

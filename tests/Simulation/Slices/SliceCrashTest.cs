@@ -1,5 +1,3 @@
-using Gateway.Replication.Checksums;
-using Gateway.Replication.Disks;
 using Gateway.Replication.Slices;
 using Gateway.Simulation.Disks;
 
@@ -8,8 +6,6 @@ namespace Gateway.Simulation.Slices;
 /// <summary>Crashes at any point of the store's work, and what they may leave of the unflushed sectors.</summary>
 public sealed class SliceCrashTest
 {
-    private static readonly SliceStoreOptions Options = new() { SegmentBytes = 64 << 10, ReserveBytes = 0, Files = new(2) };
-
     [Test]
     public void A_crash_loses_no_acknowledged_slice_and_reports_no_damage()
     {
@@ -18,7 +14,7 @@ public sealed class SliceCrashTest
         {
             var random = new Random(seed);
             var disk = new SimulatedDisk(seed);
-            var store = new Store(disk);
+            var store = new SteppedStore(disk);
             HashSet<ulong> acknowledged = [];
             HashSet<ulong> discarded = [];
             disk.BeforeChange = at =>
@@ -27,7 +23,7 @@ public sealed class SliceCrashTest
                 states++;
                 var copy = at.Copy(random.Next());
                 copy.Crash();
-                var recovered = new Store(copy);
+                var recovered = new SteppedStore(copy);
                 Assert.That(recovered.Catalog.Totals.Damaged, Is.Zero, $"seed {seed}");
                 Assert.That(recovered.Catalog.DamageFound, Is.Zero, $"seed {seed}");
                 foreach (var id in acknowledged)
@@ -43,10 +39,11 @@ public sealed class SliceCrashTest
                 store.Write(group);
                 acknowledged.UnionWith(group);
                 store.MoveOneSlice();
+                if (seed % 2 == 0) store.WriteIndex();
                 if (random.Next(4) != 0) continue;
                 var gone = acknowledged.Where(_ => random.Next(3) == 0).ToArray();
                 discarded.UnionWith(gone);
-                store.Loop.Discard(gone.Select(Store.Id).ToArray());
+                store.Loop.Discard(gone.Select(SteppedStore.Id).ToArray());
                 store.KeepHouse();
             }
         }
@@ -58,19 +55,20 @@ public sealed class SliceCrashTest
     public void A_recorded_discard_survives_compaction_and_restarts()
     {
         var disk = new SimulatedDisk(3);
-        var store = new Store(disk);
+        var store = new SteppedStore(disk);
         for (ulong i = 1; i <= 40; i++) store.Write([i]);
-        store.Loop.Discard(Enumerable.Range(1, 40).Where(i => i % 5 != 0).Select(i => Store.Id((ulong)i)).ToArray());
+        store.Loop.Discard(Enumerable.Range(1, 40).Where(i => i % 5 != 0).Select(i => SteppedStore.Id((ulong)i)).ToArray());
         store.Loop.Commit([]);
         for (var round = 0; round < 4; round++)
         {
             store.Compact();
+            store.WriteIndex();
             disk.Crash();
-            store = new Store(disk);
+            store = new SteppedStore(disk);
             Assert.That(store.Catalog.Totals.Count, Is.EqualTo(8), $"round {round}");
         }
 
-        Assert.That(disk.List(), Has.Count.LessThan(8));
+        Assert.That(store.Catalog.Segments, Has.Count.LessThan(8));
         for (ulong i = 5; i <= 40; i += 5) Assert.That(store.Reads(i), Is.EqualTo(SliceOutcome.Ok));
     }
 
@@ -78,21 +76,21 @@ public sealed class SliceCrashTest
     public void A_slice_moved_and_then_discarded_does_not_come_back_from_a_segment_that_is_partly_rewritten()
     {
         var disk = new SimulatedDisk(6);
-        var store = new Store(disk);
+        var store = new SteppedStore(disk);
         for (ulong i = 1; i <= 30; i++) store.Write([i]);
-        store.Loop.Discard([.. Enumerable.Range(3, 28).Select(i => Store.Id((ulong)i))]);
+        store.Loop.Discard([.. Enumerable.Range(3, 28).Select(i => SteppedStore.Id((ulong)i))]);
         Assert.That(store.MoveOneSlice(), Is.Positive);
-        Assert.That(store.Catalog.Find(Store.Id(1)).Segment, Is.GreaterThan(store.Catalog.Find(Store.Id(2)).Segment));
+        Assert.That(store.Catalog.Find(SteppedStore.Id(1)).Segment, Is.GreaterThan(store.Catalog.Find(SteppedStore.Id(2)).Segment));
 
         // The moved copy's segment dies and goes, and so does the one that records the discard.
-        store.Loop.Discard([Store.Id(1)]);
+        store.Loop.Discard([SteppedStore.Id(1)]);
         for (ulong i = 31; i <= 90; i++) store.Write([i]);
-        store.Loop.Discard([.. Enumerable.Range(31, 60).Select(i => Store.Id((ulong)i))]);
+        store.Loop.Discard([.. Enumerable.Range(31, 60).Select(i => SteppedStore.Id((ulong)i))]);
         store.Loop.Commit([]);
         store.DeleteDead();
         disk.Crash();
 
-        var recovered = new Store(disk);
+        var recovered = new SteppedStore(disk);
         Assert.That(recovered.Reads(1), Is.EqualTo(SliceOutcome.Absent));
         Assert.That(recovered.Reads(2), Is.EqualTo(SliceOutcome.Ok));
     }
@@ -101,23 +99,23 @@ public sealed class SliceCrashTest
     public void A_slice_repaired_and_then_discarded_does_not_come_back_from_its_damaged_copy()
     {
         var disk = new SimulatedDisk(4);
-        var store = new Store(disk);
+        var store = new SteppedStore(disk);
         for (ulong i = 1; i <= 30; i++) store.Write([i]);
         store.Repair(3);
         for (ulong i = 31; i <= 60; i++) store.Write([i]);
-        store.Loop.Discard([Store.Id(3)]);
+        store.Loop.Discard([SteppedStore.Id(3)]);
         store.Loop.Commit([]);
 
         // The repaired copy's segment dies and goes, then the one that records the discard.
         for (ulong i = 61; i <= 120; i++) store.Write([i]);
-        store.Loop.Discard(Enumerable.Range(8, 90).Select(i => Store.Id((ulong)i)).ToArray());
+        store.Loop.Discard(Enumerable.Range(8, 90).Select(i => SteppedStore.Id((ulong)i)).ToArray());
         store.Loop.Commit([]);
         store.KeepHouse();
         for (var round = 0; round < 3; round++)
         {
             store.KeepHouse();
             disk.Crash();
-            store = new Store(disk);
+            store = new SteppedStore(disk);
             Assert.That(store.Reads(3), Is.EqualTo(SliceOutcome.Absent), $"round {round}");
             Assert.That(store.Reads(2), Is.EqualTo(SliceOutcome.Ok));
         }
@@ -127,15 +125,15 @@ public sealed class SliceCrashTest
     public void Slices_beside_released_ones_are_found_without_a_footer()
     {
         var disk = new SimulatedDisk(5);
-        var store = new Store(disk);
+        var store = new SteppedStore(disk);
         for (ulong i = 1; i <= 12; i++) store.Write([2 * i - 1, 2 * i]);
-        store.Loop.Discard(Enumerable.Range(1, 24).Where(i => i % 3 == 0).Select(i => Store.Id((ulong)i)).ToArray());
+        store.Loop.Discard(Enumerable.Range(1, 24).Where(i => i % 3 == 0).Select(i => SteppedStore.Id((ulong)i)).ToArray());
         store.Loop.Commit([]);
         store.Release();
         disk.Crash();
-        foreach (var name in disk.List()) disk.Rot(name, Options.SegmentBytes - SliceFormat.BlockBytes);
+        foreach (var name in disk.List()) disk.Rot(name, SteppedStore.Options.SegmentBytes - SliceFormat.BlockBytes);
 
-        var recovered = new Store(disk);
+        var recovered = new SteppedStore(disk);
         Assert.That(recovered.Catalog.DamageFound, Is.Zero);
         for (ulong i = 1; i <= 24; i++)
             Assert.That(recovered.Reads(i), Is.EqualTo(i % 3 == 0 ? SliceOutcome.Absent : SliceOutcome.Ok), $"slice {i}");
@@ -145,17 +143,17 @@ public sealed class SliceCrashTest
     public void Every_flipped_byte_of_a_segment_is_harmless_or_a_known_damaged_or_missing_slice()
     {
         var disk = new SimulatedDisk(8);
-        var store = new Store(disk);
+        var store = new SteppedStore(disk);
         for (ulong i = 1; i <= 5; i++) store.Write([i]);
         store.Write([6, 7]);
         var name = disk.List()[0];
         int harmless = 0, damaged = 0;
-        for (var offset = 0; offset < Options.SegmentBytes; offset += 11)
+        for (var offset = 0; offset < SteppedStore.Options.SegmentBytes; offset += 11)
         {
             var copy = disk.Copy();
             copy.Rot(name, offset, (byte)(1 << offset % 8));
             copy.Crash();
-            var recovered = new Store(copy);
+            var recovered = new SteppedStore(copy);
             var bad = Enumerable.Range(1, 7).Count(i => recovered.Reads((ulong)i) != SliceOutcome.Ok);
             Assert.That(bad, Is.LessThanOrEqualTo(1), $"offset {offset}");
             if (bad == 0) harmless++;
@@ -164,95 +162,5 @@ public sealed class SliceCrashTest
 
         Assert.That(damaged, Is.GreaterThan(300));
         Assert.That(harmless, Is.GreaterThan(300));
-    }
-
-    /// <summary>The store's parts without its thread.</summary>
-    private sealed class Store
-    {
-        private readonly SliceReader _reader;
-        private readonly SliceCompaction _compaction;
-        private readonly SliceRelease _release;
-        private readonly SliceReclaim _reclaim;
-
-        public Store(IDisk disk)
-        {
-            _reader = new SliceReader(Catalog);
-            var writer = new SliceWriter(disk, Options, Catalog);
-            SliceRecovery.Run(disk, Options, Catalog, writer);
-            _reclaim = new SliceReclaim(disk);
-            _compaction = new SliceCompaction(Options, Catalog, writer, _reader, _reclaim);
-            _release = new SliceRelease(Catalog, writer, _reclaim, bytesMin: 1);
-            Loop = new SliceCommitLoop(Catalog, writer, _compaction, _release, _reclaim);
-        }
-
-        public SliceCatalog Catalog { get; } = new();
-
-        public SliceCommitLoop Loop { get; }
-
-        public static SliceId Id(ulong sequence) => new(2, sequence);
-
-        public void Write(ulong[] sequences)
-        {
-            var group = sequences.Select(i => new SliceWrite(default, Ref(i), Content(i), false)).ToList();
-            Loop.Commit(group);
-            Assert.That(group.Select(w => w.Outcome), Is.All.EqualTo(SliceOutcome.Ok));
-        }
-
-        public void Repair(ulong sequence)
-        {
-            Catalog.MarkDamaged(Id(sequence), Catalog.Find(Id(sequence)));
-            var write = new SliceWrite(default, Ref(sequence), Content(sequence), true);
-            Loop.Commit([write]);
-            Assert.That(write.Outcome, Is.EqualTo(SliceOutcome.Ok));
-            Assert.That(Reads(sequence), Is.EqualTo(SliceOutcome.Ok));
-        }
-
-        public SliceOutcome Reads(ulong sequence) =>
-            _reader.Read(Ref(sequence), 0, new byte[Content(sequence).Length], []);
-
-        public void KeepHouse()
-        {
-            Loop.KeepHouse();
-            Reclaim();
-        }
-
-        public void Release()
-        {
-            _release.Run();
-            Reclaim();
-        }
-
-        public long MoveOneSlice() => _compaction.Move(1);
-
-        public void Compact()
-        {
-            while (_compaction.Move(long.MaxValue) > 0) { }
-
-            DeleteDead();
-        }
-
-        public void DeleteDead()
-        {
-            _compaction.DeleteDead([], TimeSpan.MaxValue);
-            Reclaim();
-        }
-
-        private void Reclaim()
-        {
-            while (_reclaim.Step()) { }
-        }
-
-        private static byte[] Content(ulong sequence)
-        {
-            var bytes = new byte[1 + (int)(sequence * 1237 % 9000)];
-            new Random((int)sequence).NextBytes(bytes);
-            return bytes;
-        }
-
-        private static SliceRef Ref(ulong sequence)
-        {
-            var content = Content(sequence);
-            return new SliceRef(Id(sequence), content.Length, Crc32C.Compute(content));
-        }
     }
 }

@@ -48,8 +48,9 @@ public sealed class SliceStartTest
     private static (SliceCatalog Catalog, SliceWriter Writer) Open(SimulatedDisk disk, SliceStoreOptions options)
     {
         var catalog = new SliceCatalog();
-        var writer = new SliceWriter(disk, options, catalog);
-        SliceRecovery.Run(disk, options, catalog, writer);
+        var index = new SegmentIndex(disk, options);
+        var writer = new SliceWriter(disk, options, catalog, index);
+        new SliceRecovery(disk, options, catalog, writer).Run(index);
         return (catalog, writer);
     }
 
