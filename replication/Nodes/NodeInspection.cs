@@ -1,3 +1,4 @@
+using System.Buffers;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
@@ -99,7 +100,7 @@ internal sealed class NodeInspection(SliceStore slices, JournalThread journal, D
 
     private SliceCopy[] VerifySlices(ReadOnlySpan<SliceId> ids)
     {
-        var buffer = GC.AllocateUninitializedArray<byte>(SliceLimits.BytesMax);
+        var buffer = ArrayPool<byte>.Shared.Rent(SliceLimits.BytesMax);
         var copies = new SliceCopy[ids.Length];
         for (var i = 0; i < ids.Length; i++)
         {
@@ -107,6 +108,7 @@ internal sealed class NodeInspection(SliceStore slices, JournalThread journal, D
             copies[i] = new SliceCopy(SliceOutcomes.ToWire(stored.Outcome), stored.Length, stored.Crc32C);
         }
 
+        ArrayPool<byte>.Shared.Return(buffer);
         return copies;
     }
 }

@@ -34,6 +34,7 @@ internal static class NodeStandingView
             // In this order, so that a slice which is refused just now counts in at least one of them.
             PendingBytes = peer.Stragglers.Taken,
             OwedSlices = owed?.CountOf(peer) ?? 0,
+            OwedBytes = owed?.EstimateBytesOf(peer) ?? 0,
             LastAnswerSeconds = sinceReply.TotalSeconds,
             AvailableBytes = peer.AvailableBytes,
             SliceCount = condition.SliceCount,

@@ -118,7 +118,7 @@ public sealed class OwnedVolume : IAsyncDisposable
 
     /// <inheritdoc cref="HealHurry.RunAsync"/>
     public Task HealAsync(IReadOnlySet<SliceId>? only, CancellationToken cancellation) =>
-        new HealHurry(_work.Heal.Pace, _work.Owed, _site.Time).RunAsync(only, cancellation);
+        new HealHurry(_work.Heal, _work.Owed, _site.Time).RunAsync(only, cancellation);
 
     /// <summary>Runs one round of scrub over all nodes, without a rate limit.</summary>
     public Task ScrubAsync(CancellationToken cancellation) => _work.ScrubAllAsync(cancellation);

@@ -35,6 +35,7 @@ public sealed record NodeAddress(string Node, INodeConnector Connector)
 public sealed record ReplicationOptions
 {
     public const int DefaultLeaseMilliseconds = 2000;
+    public const int DefaultOwedSlicesMax = 200_000;
 
     /// <inheritdoc cref="SpillAfter"/>
     public static readonly TimeSpan DefaultSpillAfter = TimeSpan.FromMilliseconds(500);
@@ -102,10 +103,16 @@ public sealed record ReplicationOptions
     /// </summary>
     public TimeSpan SpillAfter { get; init; } = DefaultSpillAfter;
 
-    /// <summary>Rate of heal for all nodes together.</summary>
+    /// <summary>Rate of heal for all nodes together, while clients are served.</summary>
     public long HealBytesPerSecond { get; init; } = 64 << 20;
 
-    /// <summary>Rate of scrub for each node; 0 turns scrub off.</summary>
+    /// <summary>Size of the ledger of each node.</summary>
+    public int OwedSlicesMax { get; init; } = DefaultOwedSlicesMax;
+
+    /// <summary>Scrub stores its position after this many bytes. A shorter round is repeated by the next owner.</summary>
+    public long ScrubSavedBytes { get; init; } = 1 << 30;
+
+    /// <summary>Rate of scrub for each node, unless a large node needs more; 0 turns scrub off.</summary>
     public long ScrubBytesPerSecond { get; init; } = 8 << 20;
 
     /// <summary>A tray is closed at this size.</summary>

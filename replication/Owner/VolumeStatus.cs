@@ -45,6 +45,9 @@ public sealed record VolumeStatus
 
     public required long OrphansFreed { get; init; }
 
+    /// <summary>Live slices that this owner has looked for in the inventories of the nodes.</summary>
+    public long ComparedSlices { get; init; }
+
     public required long ScrubbedBytes { get; init; }
 
     public required long ScrubRounds { get; init; }
@@ -173,6 +176,14 @@ public sealed record NodeStanding
     public required ulong CommitHint { get; init; }
 
     public required long OwedSlices { get; init; }
+
+    public long OwedBytes { get; init; }
+
+    /// <summary>When the last complete round of scrub ended.</summary>
+    public DateTimeOffset? ScrubbedAt { get; init; }
+
+    /// <summary>When the running round began, or else the last.</summary>
+    public DateTimeOffset? ScrubBeganAt { get; init; }
 
     /// <summary>Bytes of slices that the node has not answered yet. Those that it refuses become owed.</summary>
     public long PendingBytes { get; init; }

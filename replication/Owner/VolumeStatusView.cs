@@ -63,7 +63,8 @@ internal sealed class VolumeStatusView(
             ReadBytes = work.Slices.ReadBytes,
             HealedSlices = work.Heal.HealedSlices,
             HealedBytes = work.Heal.HealedBytes,
-            OrphansFreed = work.Heal.OrphansFreed,
+            OrphansFreed = work.Heal.Orphans.Freed,
+            ComparedSlices = work.Heal.ComparedSlices,
             ScrubbedBytes = work.Scrub.ScrubbedBytes,
             ScrubRounds = work.Scrub.Rounds,
             SpilledSlices = work.Slices.Spilled.Slices,
@@ -77,9 +78,12 @@ internal sealed class VolumeStatusView(
     {
         // Before the owed slices are counted: a comparison adds them before it ends.
         var isUnchecked = peer.Condition is null || !peer.IsWitness && !work.Heal.IsChecked(peer);
+        var scrub = work.Scrub.RoundOf(peer);
         return NodeStandingView.Of(peer, owner.ProgressOf(peer.Node), work.Owed, owner.SinceReply(peer.Node)) with
         {
             IsUnchecked = isUnchecked,
+            ScrubbedAt = scrub?.Ended,
+            ScrubBeganAt = scrub?.Began,
         };
     }
 

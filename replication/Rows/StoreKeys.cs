@@ -57,6 +57,9 @@ internal static class StoreKeys
     /// <summary>Followed by the inverted second (8): a moment of the history.</summary>
     public static ReadOnlySpan<byte> Moment => [Prefix, (byte)'t'];
 
+    /// <summary>Followed by a node: how far scrub has come there.</summary>
+    public static ReadOnlySpan<byte> ScrubRound => [Prefix, (byte)'u'];
+
     /// <summary>Exists while the history is shorter than its window, because space was low.</summary>
     public static ReadOnlySpan<byte> HistoryShortened => [Prefix, (byte)'w'];
 

@@ -34,6 +34,7 @@ internal sealed class NodeReports(Verbs verbs)
         ("  state", one.Node.Problem.Length == 0 ? one.Node.State : $"{one.Node.State} ({one.Node.Problem})"),
         ("  free", StatusTables.Size(one.Node.AvailableBytes)), ("  owed slices", one.Node.OwedSlices),
         ("  damage", $"{one.Node.DamageFound} found, {one.Node.DamageRepaired} repaired"),
+        ("  last scrub", one.Node.ScrubbedAt is { } at ? $"{at:u}" : one.Node.ScrubBeganAt is null ? "unknown" : "not finished yet"),
     ];
 
     private async Task<List<Member>> ListAsync(Invocation run)

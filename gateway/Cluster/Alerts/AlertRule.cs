@@ -20,6 +20,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule RowsDamaged = new(nameof(RowsDamaged), Severity.Warning, TimeSpan.Zero);
     public static readonly AlertRule LittleRoom = new(nameof(LittleRoom), Severity.Warning, TimeSpan.FromMinutes(5));
     public static readonly AlertRule Owed = new(nameof(Owed), Severity.Warning, TimeSpan.FromHours(1));
+    public static readonly AlertRule ScrubOverdue = new(nameof(ScrubOverdue), Severity.Warning, TimeSpan.FromHours(1));
     public static readonly AlertRule DirectoryMissing = new(nameof(DirectoryMissing), Severity.Warning, TimeSpan.FromMinutes(1));
     public static readonly AlertRule AddressNotHeld = new(nameof(AddressNotHeld), Severity.Warning, TimeSpan.FromMinutes(1));
     public static readonly AlertRule CertificateEnds = new(nameof(CertificateEnds), Severity.Warning, TimeSpan.Zero);
@@ -36,7 +37,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule[] All =
     [
         NobodyServes, MachineCopied, TwoHistories, ContentUnreadable, DiskFails, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites,
-        EtcdMemberFails, Unreachable, LinkCut, Damage, RowsDamaged, LittleRoom, DirectoryMissing, Owed,
+        EtcdMemberFails, Unreachable, LinkCut, Damage, RowsDamaged, LittleRoom, DirectoryMissing, Owed, ScrubOverdue,
         AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated, CertificateEnds, AuditNotShipped, BackgroundWorkFails,
         HistoryShortened, ClockWentBack, OverQuota,
     ];

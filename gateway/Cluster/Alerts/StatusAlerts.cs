@@ -14,6 +14,7 @@ internal sealed class StatusAlerts
 
     private static readonly TimeSpan DamageShown = TimeSpan.FromHours(1);
     private static readonly TimeSpan CertificateWarning = TimeSpan.FromDays(14);
+    private static readonly TimeSpan UnscrubbedMax = TimeSpan.FromDays(60);
 
     private readonly Dictionary<string, (long Count, DateTimeOffset At)> _damage = [];
 
@@ -179,6 +180,13 @@ internal sealed class StatusAlerts
         {
             yield return AlertRule.LittleRoom.Raise(
                 subject, $"Node {node.Id} of volume {volume.Name} is nearly full", $"{RiskOf(volume)}{FullAdvice}");
+        }
+
+        if (now - (node.ScrubbedAt ?? node.ScrubBeganAt) > UnscrubbedMax)
+        {
+            yield return AlertRule.ScrubOverdue.Raise(
+                subject, $"Node {node.Id} of volume {volume.Name} has not finished a scrub for {UnscrubbedMax.Days} days",
+                "Damage on it may go unnoticed. Keep the node running, and check the speed of its disk.");
         }
 
         if (node.DamageFound == 0) _damage.Remove(subject);

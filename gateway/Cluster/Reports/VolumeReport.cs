@@ -230,6 +230,14 @@ internal sealed record NodeReport
 
     public required long DamageRepaired { get; init; }
 
+    /// <summary>When scrub last finished reading everything on the node. Missing before that.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DateTimeOffset? ScrubbedAt { get; init; }
+
+    /// <summary>When the running round of scrub began, or else the last one. Missing before the first.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DateTimeOffset? ScrubBeganAt { get; init; }
+
     /// <summary>Whether the gateway that reports this gets replies from it, whatever they are.</summary>
     public bool IsReached() => State is not ("down" or "silent");
 

@@ -95,7 +95,7 @@ internal sealed class MembershipChange
         if (known is null) return new("this gateway no longer owns the volume", MemberRefusalKind.NotOwner);
         if (refusal is not null) return refusal;
 
-        if (request.BytesPerSecond is { } rate) _work.Heal.BytesPerSecond = rate;
+        if (request.BytesPerSecond is { } rate) _work.Heal.Pace.SetRate(rate);
         _wake.Writer.TryWrite(true);
         return null;
     }
@@ -286,7 +286,7 @@ internal sealed class MembershipChange
 
         var left = before.AllMembers().FirstOrDefault(member => member.NodeId == node, new VolumeMember(node, peer.Incarnation));
         await _work.ForgetAsync(peer);
-        await _retirement.NotifyAsync(after, left, peer, _work.Heal.Shards, cancellation);
+        await _retirement.NotifyAsync(after, left, peer, _work.Heal.Orphans, cancellation);
         await Peers.RemoveAsync(peer);
     }
 

@@ -19,11 +19,11 @@ internal sealed class Retirement(TimeProvider time, ILogger logger)
     /// <param name="record">The control record without the node.</param>
     /// <param name="left">The copy that has left.</param>
     /// <param name="peer">The node of this copy.</param>
-    /// <param name="shards">In a spread volume, the node keeps its copy if it has strays that must stay (layout.md §6).</param>
+    /// <param name="orphans">In a spread volume, the node keeps its copy if it has strays that must stay (layout.md §6).</param>
     public async Task NotifyAsync(
-        VolumeRecord record, VolumeMember left, NodePeer peer, ShardInventory shards, CancellationToken cancellation)
+        VolumeRecord record, VolumeMember left, NodePeer peer, Orphans orphans, CancellationToken cancellation)
     {
-        if (record.Layout is not null && peer.JournalUp && !await HasOnlySpareAsync(peer, shards, cancellation))
+        if (record.Layout is not null && peer.JournalUp && !await HasOnlySpareAsync(peer, orphans, cancellation))
         {
             Log.MemberKeepsStrays(logger, left.NodeId);
             return;
@@ -49,13 +49,13 @@ internal sealed class Retirement(TimeProvider time, ILogger logger)
         Log.MemberNotNotified(logger, left.NodeId);
     }
 
-    private async Task<bool> HasOnlySpareAsync(NodePeer peer, ShardInventory shards, CancellationToken cancellation)
+    private async Task<bool> HasOnlySpareAsync(NodePeer peer, Orphans orphans, CancellationToken cancellation)
     {
         using var timeout = new CancellationTokenSource(CompareTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         try
         {
-            return await shards.HasOnlySpareAsync(peer, either.Token);
+            return await orphans.HasOnlySpareAsync(peer, either.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

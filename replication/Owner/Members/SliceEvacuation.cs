@@ -27,7 +27,7 @@ internal sealed class SliceEvacuation(
 
     public string Reason { get; private set; } = "";
 
-    public long BytesLeft => Joining().Sum(owed.BytesOf);
+    public long BytesLeft => Joining().Sum(owed.EstimateBytesOf);
 
     public double BytesPerSecond => Volatile.Read(ref _bytesPerSecond);
 

@@ -39,7 +39,7 @@ internal sealed class TakeoverRecovery(
         while (true)
         {
             var volume = new VolumeEpoch(record.Record.VolumeId, record.Record.Epoch);
-            var owed = new OwedSlices();
+            var owed = new OwedSlices(options.OwedSlicesMax);
             var slices = new SliceClient(volume, peers, owed, new SpilledSlices(rows), options, time);
             var owner = CreateOwner();
             var accepted = record.Record.HashesAcceptedThrough;

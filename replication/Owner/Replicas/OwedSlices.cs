@@ -10,6 +10,18 @@ public sealed record OwedCopy(string Node, SliceRef Slice);
 /// <param name="Damaged">The node has a copy that does not match. The copy is kept until it is replaced.</param>
 internal readonly record struct OwedSlice(SliceRef Slice, bool Damaged);
 
+/// <summary>A number of slices, and their length together.</summary>
+internal readonly record struct SliceTally(long Count, long Bytes)
+{
+    public static SliceTally operator +(SliceTally left, SliceTally right) => new(left.Count + right.Count, left.Bytes + right.Bytes);
+
+    /// <summary>Never below zero.</summary>
+    public static SliceTally operator -(SliceTally left, SliceTally right) =>
+        new(Math.Max(0, left.Count - right.Count), Math.Max(0, left.Bytes - right.Bytes));
+
+    public static SliceTally Of(List<SliceRef> slices) => new(slices.Count, slices.Sum(slice => (long)slice.Length));
+}
+
 /// <summary>A change of the ledger that has not been recorded in the rows yet.</summary>
 internal readonly record struct OwedChange(string Node, SliceId Slice, bool Owed);
 
@@ -18,19 +30,19 @@ internal readonly record struct OwedChange(string Node, SliceId Slice, bool Owed
 /// are lost when the owner crashes are found again by comparing inventories.
 /// </summary>
 /// <remarks>
-/// Any thread. The ledger of each node is bounded. If it is full, the node is marked, and its inventory is compared after the
-/// known slices have been healed.
+/// Any thread. The ledger of each node is bounded. What does not fit is only counted, and a comparison of the node's inventory adds it
+/// when there is room.
 /// </remarks>
-internal sealed class OwedSlices
+internal sealed class OwedSlices(int perNodeMax = ReplicationOptions.DefaultOwedSlicesMax)
 {
-    public const int PerNodeMax = 200_000;
-
     private const int UnrecordedMax = 400_000;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<NodePeer, Ledger> _ledgers = [];
     private readonly Queue<OwedChange> _unrecorded = new();
     private volatile IReadOnlySet<SliceId>? _urgent;
+
+    public int PerNodeMax => perNodeMax;
 
     /// <summary>Slices to copy before all others; null for none.</summary>
     public IReadOnlySet<SliceId>? Urgent
@@ -50,12 +62,12 @@ internal sealed class OwedSlices
             var known = ledger.Owed.TryGetValue(slice.Id, out var before);
             if (ledger.Owed.Count >= PerNodeMax && !known)
             {
-                ledger.Overflowed = true;
+                ledger.Refused += new SliceTally(1, slice.Length);
                 return;
             }
 
             ledger.Owed[slice.Id] = new OwedSlice(slice, damaged || before.Damaged);
-            if (!known) ledger.Bytes += slice.Length;
+            if (ledger.Order.Add(slice.Id)) ledger.Bytes += slice.Length;
             if (!known && !recorded) Record(new OwedChange(peer.Node, slice.Id, true));
         }
 
@@ -68,6 +80,7 @@ internal sealed class OwedSlices
         {
             var ledger = LedgerOf(peer);
             if (!ledger.Owed.Remove(slice, out var owed)) return false;
+            ledger.Order.Remove(slice);
             ledger.Bytes -= owed.Slice.Length;
             Record(new OwedChange(peer.Node, slice, false));
             return true;
@@ -86,7 +99,9 @@ internal sealed class OwedSlices
     /// <summary>Removes the ledger of a node that has left.</summary>
     public void Forget(NodePeer peer)
     {
-        foreach (var one in Peek(peer, int.MaxValue, 0)) Remove(peer, one.Slice.Id);
+        SliceId[] slices;
+        lock (_gate) slices = [.. LedgerOf(peer).Order];
+        foreach (var slice in slices) Remove(peer, slice);
         lock (_gate) _ledgers.Remove(peer);
     }
 
@@ -95,14 +110,28 @@ internal sealed class OwedSlices
         lock (_gate) return _ledgers.TryGetValue(peer, out var ledger) && ledger.Owed.ContainsKey(slice);
     }
 
-    public int CountOf(NodePeer peer)
+    /// <summary>With the slices that do not fit into the ledger. Their number is an estimate, but never a wrong zero.</summary>
+    public long CountOf(NodePeer peer)
     {
-        lock (_gate) return _ledgers.TryGetValue(peer, out var ledger) ? ledger.Owed.Count : 0;
+        lock (_gate) return _ledgers.TryGetValue(peer, out var ledger) ? ledger.Count : 0;
     }
 
+    /// <summary>Only of the ledger. It reduces the free space, and an estimate that is too high could cost the history.</summary>
     public long BytesOf(NodePeer peer)
     {
         lock (_gate) return _ledgers.TryGetValue(peer, out var ledger) ? ledger.Bytes : 0;
+    }
+
+    /// <summary>Of all that <see cref="CountOf"/> counts. For display.</summary>
+    public long EstimateBytesOf(NodePeer peer)
+    {
+        lock (_gate) return _ledgers.TryGetValue(peer, out var ledger) ? ledger.Bytes + (ledger.Refused + ledger.Backlog).Bytes : 0;
+    }
+
+    /// <summary>How many more slices fit into the ledger.</summary>
+    public int RoomOf(NodePeer peer)
+    {
+        lock (_gate) return perNodeMax - LedgerOf(peer).Owed.Count;
     }
 
     /// <summary>True when the node may lack a slice whose id is not above the given one.</summary>
@@ -111,11 +140,11 @@ internal sealed class OwedSlices
         lock (_gate)
         {
             return _ledgers.TryGetValue(peer, out var ledger)
-                && (ledger.Overflowed || ledger.Owed.Keys.Any(slice => slice <= last));
+                && (ledger.IsIncomplete || ledger.Order.Count > 0 && ledger.Order.Min <= last);
         }
     }
 
-    /// <summary>All copies that are known to be missing or damaged.</summary>
+    /// <summary>The copies in the ledgers.</summary>
     public List<OwedCopy> List()
     {
         lock (_gate)
@@ -123,43 +152,53 @@ internal sealed class OwedSlices
     }
 
     /// <summary>Number of owed copies for nodes that are up: of all slices, or only of the given ones.</summary>
-    public int CountDeliverable(IReadOnlySet<SliceId>? only)
+    public long CountDeliverable(IReadOnlySet<SliceId>? only)
     {
         lock (_gate)
         {
             return _ledgers.Where(ledger => ledger.Key.IsUp)
-                .Sum(ledger => only is null ? ledger.Value.Owed.Count : ledger.Value.Owed.Keys.Count(only.Contains));
+                .Sum(ledger => only is null ? ledger.Value.Count : ledger.Value.Owed.Keys.Count(only.Contains));
         }
     }
 
-    /// <summary>
-    /// Returns some of the node's owed slices and starts after the first <paramref name="skipped"/>. Continues from the
-    /// beginning when it has skipped all.
-    /// </summary>
-    public List<OwedSlice> Peek(NodePeer peer, int countMax, int skipped)
-    {
-        lock (_gate)
-        {
-            var owed = LedgerOf(peer).Owed;
-            if (Urgent is { } urgent && countMax != int.MaxValue)
-            {
-                var first = owed.Values.Where(one => urgent.Contains(one.Slice.Id)).ToList();
-                if (first.Count != 0) return [.. first.Skip(skipped % first.Count).Take(countMax)];
-            }
-
-            return owed.Count == 0 ? [] : [.. owed.Values.Skip(skipped % owed.Count).Take(countMax)];
-        }
-    }
-
-    /// <summary>True when the ledger of the node has overflowed since the last call.</summary>
-    public bool TakeOverflow(NodePeer peer)
+    /// <summary>Returns the next owed slices in the order of their ids. After the last come the first again.</summary>
+    public List<OwedSlice> Peek(NodePeer peer, int countMax, SliceId after)
     {
         lock (_gate)
         {
             var ledger = LedgerOf(peer);
-            var overflowed = ledger.Overflowed;
-            ledger.Overflowed = false;
-            return overflowed;
+            var ids = ledger.Order.GetViewBetween(after.Next(), SliceId.MaxValue).Concat(ledger.Order.GetViewBetween(default, after));
+            if (Urgent is { } urgent && ids.Any(urgent.Contains)) ids = ids.Where(urgent.Contains);
+
+            var next = new List<OwedSlice>();
+            foreach (var id in ids.TakeWhile(_ => next.Count < countMax)) next.Add(ledger.Owed[id]);
+            return next;
+        }
+    }
+
+    /// <summary>True when a slice has not fitted since the last comparison began.</summary>
+    public bool HasOverflowed(NodePeer peer)
+    {
+        lock (_gate) return LedgerOf(peer).Refused.Count > 0;
+    }
+
+    /// <summary>The comparison will find all slices that have not fitted so far.</summary>
+    public void BeginComparison(NodePeer peer)
+    {
+        lock (_gate)
+        {
+            var ledger = LedgerOf(peer);
+            (ledger.HasBacklog, ledger.Backlog, ledger.Refused) = (ledger.IsIncomplete, ledger.Backlog + ledger.Refused, default);
+        }
+    }
+
+    /// <param name="backlog">What the comparison has still to add; null when it has ended.</param>
+    public void SetBacklog(NodePeer peer, SliceTally? backlog)
+    {
+        lock (_gate)
+        {
+            var ledger = LedgerOf(peer);
+            (ledger.HasBacklog, ledger.Backlog) = (backlog is not null, backlog ?? default);
         }
     }
 
@@ -195,9 +234,18 @@ internal sealed class OwedSlices
     {
         public Dictionary<SliceId, OwedSlice> Owed { get; } = [];
 
+        public SortedSet<SliceId> Order { get; } = [];
+
         public long Bytes { get; set; }
 
-        /// <summary>The ledger was full and is incomplete. The inventory of the node must be compared again.</summary>
-        public bool Overflowed { get; set; }
+        public SliceTally Refused { get; set; }
+
+        public SliceTally Backlog { get; set; }
+
+        public bool HasBacklog { get; set; }
+
+        public bool IsIncomplete => HasBacklog || Refused.Count > 0;
+
+        public long Count => Owed.Count + Refused.Count + (HasBacklog ? Math.Max(1, Backlog.Count) : 0);
     }
 }

@@ -23,7 +23,7 @@ internal sealed class SliceDiscards(
     private readonly Lock _gate = new();
     private readonly Queue<(long At, SliceId Slice)> _waiting = new();
 
-    /// <summary>Called with a storage node that is up and may have missed a discard. Must not block.</summary>
+    /// <summary>Called with a node that is up and may have missed a discard. Must not block.</summary>
     public Action<NodePeer>? Missed { get; set; }
 
     public void Note(ReadOnlySpan<SliceId> slices)
@@ -59,7 +59,7 @@ internal sealed class SliceDiscards(
 
         foreach (var ids in stored.Chunk(FrameLimits.SliceIdsMax))
         {
-            if (!await peer.DiscardAsync(volume, ids, cancellation) && peer is { IsStorage: true, IsUp: true }) Missed?.Invoke(peer);
+            if (!await peer.DiscardAsync(volume, ids, cancellation) && peer.IsUp) Missed?.Invoke(peer);
         }
     }
 

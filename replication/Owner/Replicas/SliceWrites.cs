@@ -93,7 +93,7 @@ internal sealed class SliceWrites(
         lock (_gate)
         {
             slice = new SliceRef(new SliceId(volume.Epoch, Interlocked.Increment(ref _lastSequence)), data.Length, buffer.Crc32C);
-            Written.Begin(slice);
+            Written.Begin(slice, isOfCheckpoint: !maySpill);
         }
 
         var nodes = peers.Layout.NodesOf(slice.Id);

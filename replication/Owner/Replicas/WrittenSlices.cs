@@ -8,7 +8,7 @@ namespace Gateway.Replication.Owner.Replicas;
 /// members change, all of them must be copied, including those that no entry refers to yet.
 /// </summary>
 /// <remarks>
-/// Any thread. Only the last <see cref="CountMax"/> are kept, because no new entry will refer to older ones.
+/// Any thread. Of file content, only the last <see cref="CountMax"/> are kept, because no new entry will refer to older ones.
 /// </remarks>
 internal sealed class WrittenSlices
 {
@@ -21,12 +21,13 @@ internal sealed class WrittenSlices
     private readonly Queue<SliceId> _order = new();
 
     /// <summary>Called before the slice is sent to the nodes.</summary>
-    public void Begin(SliceRef slice)
+    /// <param name="isOfCheckpoint">It is kept until it is deleted, because its entry may come after any number of others.</param>
+    public void Begin(SliceRef slice, bool isOfCheckpoint = false)
     {
         lock (_gate)
         {
             _slices[slice.Id] = (slice, false);
-            _order.Enqueue(slice.Id);
+            if (!isOfCheckpoint) _order.Enqueue(slice.Id);
             if (_order.Count > CountMax) _slices.Remove(_order.Dequeue());
         }
     }

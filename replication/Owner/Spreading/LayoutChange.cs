@@ -25,7 +25,7 @@ internal sealed class LayoutChange(VolumeSite site, VolumeWork work, MembershipC
         if (known is null) return new("this gateway no longer owns the volume", MemberRefusalKind.NotOwner);
         if (refusal is not null) return refusal;
 
-        if (request.BytesPerSecond is { } rate) work.Heal.BytesPerSecond = rate;
+        if (request.BytesPerSecond is { } rate) work.Heal.Pace.SetRate(rate);
         Log.LayoutChanged(logger, site.Options.Volume, known.Layout!.Protection, known.Layout.Nodes.Count);
         members.Wake();
         await upkeep.WaitForCountAsync(cancellation);

@@ -9,10 +9,9 @@ namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>
 /// Copies to each node the slices that it lacks, and nothing else. It finds them in the ledger of owed slices, and by comparing
-/// inventories whenever a node comes back. It starts by itself, at a rate that all nodes share, and slows down while clients
-/// are served.
+/// inventories whenever a node comes back. It starts by itself, and slows down while clients are served.
 /// </summary>
-/// <remarks>One loop for each node, and one that records the ledger. <see cref="Compare"/> may be called from any thread.</remarks>
+/// <remarks>Two loops for each node, and one that records the ledger. <see cref="Compare"/> may be called from any thread.</remarks>
 internal sealed class Heal
 {
     private static readonly TimeSpan Gather = TimeSpan.FromMilliseconds(100);
@@ -32,20 +31,18 @@ internal sealed class Heal
     {
         var (volume, store, slices) = (recovered.Identity, recovered.Store, recovered.Slices);
         (_owed, _time, _logger) = (recovered.Owed, time, logger);
-        var rows = new OwedRows(peers, store, _owed);
-        Served = () => (long)recovered.Owner.CommitIndex - rows.Recorded + slices.WrittenBytes + slices.ReadBytes;
-        _pace = new HealPace(options.HealBytesPerSecond, Served, time);
-        Shards = new ShardInventory(recovered, new Strays(recovered, peers), options, time);
-        _inventory = new Inventory(volume, peers, store, _owed, Shards);
-        _copying = new SliceCopying(volume, peers, store, slices.Fetch, slices.Written, _owed, _pace);
-        _rows = rows;
+        Traffic = new ClientTraffic(recovered);
+        _rows = new OwedRows(peers, store, _owed, Traffic);
+        _pace = new HealPace(options.HealBytesPerSecond, Traffic.Read, time);
+        _inventory = new Inventory(recovered, peers);
+        Orphans = new Orphans(recovered, peers, _inventory, _pace, options.DiscardDelay, time);
+        _copying = new SliceCopying(volume, peers, store, slices.Fetch, slices.Written, _owed, _pace, time);
         _owed.Added = Added;
     }
 
-    /// <summary>A number that changes when clients change or read something. Heal's own commits do not count.</summary>
-    public Func<long> Served { get; }
+    public ClientTraffic Traffic { get; }
 
-    public ShardInventory Shards { get; }
+    public Orphans Orphans { get; }
 
     public HealPace Pace => _pace;
 
@@ -53,23 +50,15 @@ internal sealed class Heal
 
     public long HealedBytes => _copying.Bytes;
 
-    public long OrphansFreed => _inventory.OrphansFreed;
-
-    /// <summary>Rate for all nodes together.</summary>
-    public long BytesPerSecond
-    {
-        get => _pace.BytesPerSecond;
-        set => _pace.BytesPerSecond = value;
-    }
+    /// <inheritdoc cref="Inventory.Compared"/>
+    public long ComparedSlices => _inventory.Compared;
 
     /// <summary>
     /// Numbers of the last comparison of the node's inventory that was started, and of the last one that was completed.
     /// </summary>
     public (long Begun, long Ended) ComparisonsOf(NodePeer peer) => Of(peer).Comparisons;
 
-    /// <summary>
-    /// Compares the node's inventory, because it may lack any slice: it came back, or its ledger became too long.
-    /// </summary>
+    /// <summary>Compares the node's inventory from the beginning, because it may lack any slice.</summary>
     public void Compare(NodePeer peer) => Of(peer).Compare();
 
     /// <inheritdoc cref="NodeHeal.IsChecked"/>
@@ -77,6 +66,8 @@ internal sealed class Heal
 
     /// <summary>Heals one node until cancelled.</summary>
     public Task RunAsync(NodePeer peer, CancellationToken cancellation) => Of(peer).RunAsync(cancellation);
+
+    public OrphanSweep SweepOf(NodePeer peer) => Of(peer).Sweep;
 
     /// <summary>Stops keeping track of a node that has left.</summary>
     public void Forget(NodePeer peer)
@@ -106,7 +97,8 @@ internal sealed class Heal
     private NodeHeal Of(NodePeer peer) => _nodes.GetOrAdd(
         peer,
         static (peer, heal) => new NodeHeal(
-            peer, heal._inventory, heal._copying, heal._owed, heal.Changed, heal._time, heal._logger),
+            peer, heal._inventory, new OrphanSweep(peer, heal.Orphans, heal._time), heal._copying, heal._owed, heal._pace, heal.Changed,
+            heal._time, heal._logger),
         this);
 
     private void Changed() => _changed.Writer.TryWrite(true);

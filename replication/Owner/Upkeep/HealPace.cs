@@ -3,11 +3,11 @@ using Gateway.Replication.Owner.Replicas;
 namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>
-/// Limits how fast heal copies. All nodes share one rate, and while clients are served, heal works only a third of the time.
+/// Limits how fast heal copies. While clients are served, all nodes share one rate, and heal works only a third of the time.
 /// Clients and heal share disks and processors. So when work takes longer because of other load, the rest after it is longer
 /// too.
 /// </summary>
-/// <remarks>Any thread. Heal slows down only if clients were served since its last copy.</remarks>
+/// <remarks>Any thread.</remarks>
 /// <param name="bytesPerSecond">The rate for all nodes together.</param>
 /// <param name="served">A number that changes when clients are served.</param>
 internal sealed class HealPace(long bytesPerSecond, Func<long> served, TimeProvider time)
@@ -18,16 +18,21 @@ internal sealed class HealPace(long bytesPerSecond, Func<long> served, TimeProvi
     /// <summary>Longest rest. When a node delayed a copy for long, the time says little about the load.</summary>
     private static readonly TimeSpan RestMax = TimeSpan.FromMilliseconds(500);
 
-    private readonly RateLimit _rate = new(bytesPerSecond, time);
-    private long _servedBefore = served();
-    private int _hurries;
+    /// <summary>Clients count as served this long after their last request.</summary>
+    private static readonly TimeSpan BusyFor = TimeSpan.FromSeconds(1);
 
-    /// <summary>May be changed at any time.</summary>
-    public long BytesPerSecond
-    {
-        get => _rate.BytesPerSecond;
-        set => _rate.BytesPerSecond = value;
-    }
+    private readonly RateLimit _rate = new(bytesPerSecond, time);
+    private readonly Lock _gate = new();
+    private long _servedBefore = served();
+    private long? _servedAt;
+    private int _hurries;
+    private volatile bool _isRateSet;
+
+    /// <summary>The rate applies now.</summary>
+    public bool IsLimited => !IsHurried && (_isRateSet || IsBusy());
+
+    /// <summary>The rate of a user, which applies without clients too.</summary>
+    public void SetRate(long bytesPerSecond) => (_rate.BytesPerSecond, _isRateSet) = (bytesPerSecond, true);
 
     /// <summary>Removes the rate limit and the rests until the result is disposed.</summary>
     public Hurry BeginHurry()
@@ -40,23 +45,29 @@ internal sealed class HealPace(long bytesPerSecond, Func<long> served, TimeProvi
     /// <returns>The time at which the work starts, for <see cref="RestAsync"/>.</returns>
     public async ValueTask<long> BeginAsync(long bytes, CancellationToken cancellation)
     {
-        if (!IsHurried) await _rate.PaceAsync(bytes, cancellation);
+        if (IsLimited) await _rate.PaceAsync(bytes, cancellation);
         return time.GetTimestamp();
     }
 
-    /// <summary>
-    /// Rests after work that started at the given time. Returns at once if no client was served since the previous call.
-    /// </summary>
+    /// <summary>Rests after work that started at the given time, while clients are served.</summary>
     public async ValueTask RestAsync(long began, CancellationToken cancellation)
     {
-        var now = served();
-        if (Interlocked.Exchange(ref _servedBefore, now) == now || IsHurried) return;
+        if (IsHurried || !IsBusy()) return;
 
         var rest = time.GetElapsedTime(began) * RestFactor;
         await Task.Delay(rest < RestMax ? rest : RestMax, time, cancellation);
     }
 
     private bool IsHurried => Volatile.Read(ref _hurries) != 0;
+
+    private bool IsBusy()
+    {
+        lock (_gate)
+        {
+            if (served() is var now && now != _servedBefore) (_servedBefore, _servedAt) = (now, time.GetTimestamp());
+            return _servedAt is { } at && time.GetElapsedTime(at) < BusyFor;
+        }
+    }
 
     /// <summary>Must be disposed exactly once.</summary>
     public readonly struct Hurry(HealPace pace) : IDisposable

@@ -1,126 +1,122 @@
 using System.Threading.Channels;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Replicas;
+using Gateway.Replication.Slices;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>Heals one node. Each node has its own loop, so a slow node does not delay the others.</summary>
 /// <remarks>
-/// One loop that copies one slice at a time. <see cref="Wake"/> and <see cref="Compare"/> may be called from any thread.
+/// The loop compares and copies by turns, so what is owed does not wait for a long comparison. <see cref="Wake"/> and
+/// <see cref="Compare"/> may be called from any thread.
 /// </remarks>
 internal sealed class NodeHeal(
     NodePeer peer,
     Inventory inventory,
+    OrphanSweep sweep,
     SliceCopying copying,
     OwedSlices owed,
+    HealPace pace,
     Action changed,
     TimeProvider time,
     ILogger logger)
 {
-    private const int BatchMax = 64;
+    private const int PagesPerTurn = 32;
 
     private static readonly TimeSpan Gather = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>A node that keeps strays is compared again, ever more rarely. Each comparison lists all its slices.</summary>
-    private static readonly TimeSpan StrayPauseMax = TimeSpan.FromMinutes(10);
-
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
-    private TimeSpan _strayPause = PauseMin;
-    private bool _compare;
-    private int _passed;
-    private long _copied;
+    private readonly CopyWindow _window = new();
+    private NodeComparison? _comparison;
+    private SliceId _lastTried;
     private long _begun;
     private long _ended;
     private long _doubts;
+    private long _begunDoubts;
     private long _checkedDoubts = -1;
+
+    public OrphanSweep Sweep => sweep;
 
     /// <inheritdoc cref="Heal.ComparisonsOf"/>
     public (long Begun, long Ended) Comparisons => (Interlocked.Read(ref _begun), Interlocked.Read(ref _ended));
 
-    /// <summary>A comparison that began after the last call of <see cref="Compare"/> has ended.</summary>
+    /// <summary>A comparison that began after the last call of <see cref="Compare"/> has counted all that the node lacks.</summary>
     public bool IsChecked => Interlocked.Read(ref _checkedDoubts) == Interlocked.Read(ref _doubts);
+
+    private bool HasNewDoubt => _begunDoubts != Interlocked.Read(ref _doubts);
 
     public void Wake() => _wake.Writer.TryWrite(true);
 
-    /// <summary>
-    /// Compares the node's inventory, because it may lack any slice: it came back, or its ledger became too long.
-    /// </summary>
+    /// <inheritdoc cref="Heal.Compare"/>
     public void Compare()
     {
         Interlocked.Increment(ref _doubts);
-        Schedule();
+        Wake();
     }
 
     public async Task RunAsync(CancellationToken cancellation)
     {
         var pause = PauseMin;
-        await using var again = time.CreateTimer(_ => Schedule(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         while (!cancellation.IsCancellationRequested)
         {
-            var before = _copied;
-            var left = peer.IsUp && await ServeAsync(again, cancellation);
+            var hasAdvanced = peer.IsUp && await CompareAsync(cancellation) | await CopyAsync(cancellation);
             changed();
+            var isLeft = peer.IsUp && (_comparison is not null || owed.CountOf(peer) > 0);
+            pause = hasAdvanced || !isLeft ? PauseMin : pause * 2 < PauseMax ? pause * 2 : PauseMax;
+            if (isLeft && hasAdvanced) continue;
 
-            // If something is left, try again, with longer pauses while there is no progress. Otherwise wait for a call of
-            // Wake.
-            pause = left && _copied == before ? pause * 2 : PauseMin;
-            if (pause > PauseMax) pause = PauseMax;
-            if (left) await Task.Delay(pause, time, cancellation);
+            if (isLeft) await Task.Delay(pause, time, cancellation);
             else await _wake.Reader.ReadAsync(cancellation);
             await Task.Delay(Gather, time, cancellation);
         }
     }
 
-    private void Schedule()
+    private async Task<bool> CopyAsync(CancellationToken cancellation)
     {
-        Volatile.Write(ref _compare, true);
-        Wake();
+        (_lastTried, var hasAdvanced) = await copying.CopyAsync(peer, _lastTried, _window, cancellation);
+        if (hasAdvanced && owed.CountOf(peer) == 0) Log.Healed(logger, peer.Node, copying.Slices);
+        return hasAdvanced;
     }
 
-    // Returns true while the node still lacks something.
-    private async Task<bool> ServeAsync(ITimer again, CancellationToken cancellation)
+    // Returns true if it has compared anything.
+    private async Task<bool> CompareAsync(CancellationToken cancellation)
     {
-        if (Volatile.Read(ref _compare) || owed.TakeOverflow(peer)) await CompareAsync(again, cancellation);
+        if (HasNewDoubt || _comparison is null && owed.HasOverflowed(peer)) BeginComparison();
+        if (_comparison is not { } comparison) return false;
 
-        var batch = owed.Peek(peer, BatchMax, _passed);
-        if (batch.Count == 0) return Volatile.Read(ref _compare);
+        var (began, wasCounted, pages) = (time.GetTimestamp(), comparison.IsCounted, 0);
+        while (pages < PagesPerTurn && comparison.CanContinue && await comparison.ContinueAsync(cancellation)) pages++;
 
-        var before = owed.CountOf(peer);
-        foreach (var one in batch)
+        // The earlier pages may be those of another disk.
+        if (HasNewDoubt) return true;
+
+        if (comparison.IsCounted && !wasCounted)
         {
-            if (!await copying.CopyAsync(peer, one, cancellation)) return true;
-            if (!owed.Owes(peer, one.Slice.Id)) _copied++;
+            Interlocked.Exchange(ref _checkedDoubts, _begunDoubts);
+            sweep.Schedule();
         }
 
-        var after = owed.CountOf(peer);
-        if (after == 0) Log.Healed(logger, peer.Node, copying.Slices);
-        else Wake();
+        if (comparison.HasEnded)
+        {
+            Interlocked.Exchange(ref _ended, _begun);
+            _comparison = null;
+        }
 
-        // Slices without any good copy stay in the ledger. The next batch starts after them.
-        _passed = after >= before ? _passed + batch.Count : 0;
-        return after >= before;
+        if (pages == PagesPerTurn) await pace.RestAsync(began, cancellation);
+        return pages > 0;
     }
 
-    private async Task CompareAsync(ITimer again, CancellationToken cancellation)
+    private void BeginComparison()
     {
-        Interlocked.Exchange(ref _compare, false);
-        var (number, doubts, keepsStrays) = (Interlocked.Increment(ref _begun), Interlocked.Read(ref _doubts), false);
-        if (await inventory.CompareAsync(peer, () => keepsStrays = true, cancellation))
-        {
-            Interlocked.Exchange(ref _checkedDoubts, doubts);
-            Interlocked.Exchange(ref _ended, number);
-        }
-        else
-        {
-            Volatile.Write(ref _compare, true);
-        }
-
-        if (keepsStrays) again.Change(_strayPause, Timeout.InfiniteTimeSpan);
-        _strayPause = !keepsStrays ? PauseMin : _strayPause * 2 < StrayPauseMax ? _strayPause * 2 : StrayPauseMax;
+        // In this order: whoever reads the number and then calls Compare gets a comparison with a higher one.
+        _begunDoubts = Interlocked.Read(ref _doubts);
+        Interlocked.Increment(ref _begun);
+        owed.BeginComparison(peer);
+        _comparison = new NodeComparison(peer, inventory, owed);
     }
 }

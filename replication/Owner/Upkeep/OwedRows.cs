@@ -6,20 +6,15 @@ using Gateway.Replication.Store;
 namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>Records the ledger of owed slices in the rows of the volume, with a short delay.</summary>
-internal sealed class OwedRows(VolumePeers peers, IVolumeStore store, OwedSlices owed)
+internal sealed class OwedRows(VolumePeers peers, IVolumeStore store, OwedSlices owed, ClientTraffic traffic)
 {
     private const int RowsPerMutationMax = 1000;
-
-    private long _recorded;
-
-    /// <summary>Number of commits that this object has caused.</summary>
-    public long Recorded => Interlocked.Read(ref _recorded);
 
     /// <summary>Loads what an earlier owner recorded.</summary>
     public void Load()
     {
         using var snapshot = store.OpenSnapshot();
-        foreach (var (node, id) in SystemRows.ReadOwed(snapshot, OwedSlices.PerNodeMax))
+        foreach (var (node, id) in SystemRows.ReadOwed(snapshot, owed.PerNodeMax))
         {
             var peer = peers.Layout.NodesOf(id).Peers.FirstOrDefault(peer => peer.Node == node);
             if (peer is null) continue;
@@ -45,9 +40,7 @@ internal sealed class OwedRows(VolumePeers peers, IVolumeStore store, OwedSlices
                 else mutation.Delete(key);
             }
 
-            // Without a majority this may take long. When the volume stops, it does not wait for the commit.
-            await store.ExecuteAsync(mutation, cancellation).AsTask().WaitAsync(cancellation);
-            Interlocked.Increment(ref _recorded);
+            await traffic.CommitOwnAsync(mutation, cancellation);
         }
     }
 }

@@ -12,27 +12,33 @@ internal sealed class ScrubPace(long bytesPerSecond, Func<long> served, TimeProv
     /// <summary>The pause after a round, as a multiple of the time that the round takes at the full rate.</summary>
     private const int PauseFactor = 100;
 
-    private static readonly TimeSpan PauseMin = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan PauseMax = TimeSpan.FromDays(30);
+    /// <summary>From the beginning of a round to that of the next.</summary>
+    private static readonly TimeSpan PeriodMax = TimeSpan.FromDays(30);
+
+    /// <summary>The rest of the period is for the time in which the node is away or slow.</summary>
+    private static readonly TimeSpan RoundMax = TimeSpan.FromDays(28);
 
     private readonly RateLimit _rate = new(bytesPerSecond, time);
     private long _servedBefore = served();
-    private long _roundBytes;
 
     /// <summary>Waits after a step that has read these bytes.</summary>
-    public ValueTask RestAsync(long bytes, CancellationToken cancellation)
+    /// <param name="nodeBytes">What a whole round reads.</param>
+    public ValueTask RestAsync(long bytes, long nodeBytes, CancellationToken cancellation)
     {
         var before = _servedBefore;
         _servedBefore = served();
-        _roundBytes += bytes;
-        return _rate.PaceAsync(before == _servedBefore ? bytes : bytes * BusyDivisor, cancellation);
+        var usual = before == _servedBefore ? bytesPerSecond : bytesPerSecond / BusyDivisor;
+        _rate.BytesPerSecond = Math.Max(usual, (long)(nodeBytes / RoundMax.TotalSeconds));
+        return _rate.PaceAsync(bytes, cancellation);
     }
 
-    /// <summary>Returns the pause before the next round. A round that broke off is repeated soon.</summary>
-    public TimeSpan EndRound(bool isComplete)
+    /// <summary>True unless the round has ended, and the pause after it still lasts. A clock that went back ends the pause.</summary>
+    public bool IsDue(ScrubRound round)
     {
-        var seconds = isComplete ? (double)_roundBytes / bytesPerSecond * PauseFactor : 0;
-        _roundBytes = 0;
-        return TimeSpan.FromSeconds(Math.Clamp(seconds, PauseMin.TotalSeconds, PauseMax.TotalSeconds));
+        if (round.Next != default || round.Ended is not { } ended) return true;
+
+        var now = time.GetUtcNow();
+        return now < ended || now - round.Began >= PeriodMax
+            || (now - ended).TotalSeconds >= (double)round.Bytes / bytesPerSecond * PauseFactor;
     }
 }

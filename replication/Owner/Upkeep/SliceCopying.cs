@@ -10,36 +10,80 @@ namespace Gateway.Replication.Owner.Upkeep;
 /// <summary>Gives one node its copy or piece of a slice, which it lacks or has damaged.</summary>
 internal sealed class SliceCopying(
     VolumeEpoch volume, VolumePeers peers, IVolumeStore store, SliceFetch fetch, WrittenSlices writtenSlices,
-    OwedSlices owed, HealPace pace)
+    OwedSlices owed, HealPace pace, TimeProvider time)
 {
+    private const int SmallBytes = 64 << 10;
+
     private long _slices;
     private long _bytes;
+    private int _nodes;
 
     public long Slices => Interlocked.Read(ref _slices);
 
     public long Bytes => Interlocked.Read(ref _bytes);
 
-    /// <summary>Copies one slice to a node. False when the node or the source is not able to at the moment.</summary>
-    public async Task<bool> CopyAsync(NodePeer peer, OwedSlice one, CancellationToken cancellation)
+    /// <summary>Copies the next owed slices of a node at once. Those that cannot be copied now stay in the ledger.</summary>
+    /// <returns>The last slice that was tried, and whether any has left the ledger.</returns>
+    public async Task<(SliceId Last, bool HasAdvanced)> CopyAsync(
+        NodePeer peer, SliceId after, CopyWindow window, CancellationToken cancellation)
     {
-        var slice = one.Slice;
+        var nodes = Interlocked.Increment(ref _nodes);
+        try
+        {
+            var batch = window.Take(owed.Peek(peer, CopyWindow.SlicesMax, after), pace.IsLimited, nodes);
+            if (batch.Count == 0) return (default, false);
 
-        // The slice may have been deleted, or no entry ever referred to it: a node that fails late can be owed even such a
+            var needed = DropNeedless(peer, batch);
+            var began = await pace.BeginAsync(needed.Sum(one => one.Slice.Length), cancellation);
+            await Task.WhenAll(GroupSmall(needed).Select(group => CopyTogetherAsync(peer, group, cancellation)));
+            var left = needed.Count(one => owed.Owes(peer, one.Slice.Id));
+            window.Note(needed, isCopied: left == 0, time.GetElapsedTime(began));
+            await pace.RestAsync(began, cancellation);
+            return (batch[^1].Slice.Id, left < batch.Count);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _nodes);
+        }
+    }
+
+    private List<OwedSlice> DropNeedless(NodePeer peer, List<OwedSlice> batch)
+    {
+        // A slice may have been deleted, or no entry ever referred to it: a node that fails late can be owed even such a
         // slice. Check the written slices before the live ones, see WrittenSlices.Contains.
-        var mayBecomeLive = slice.Length != 0 && writtenSlices.Contains(slice.Id);
-        var live = IsLive(slice.Id);
-        var nodes = peers.Layout.NodesOf(slice.Id);
-        if (!live && !mayBecomeLive || !nodes.Contains(peer))
+        var areNeeded = batch.ToLookup(one => one.Slice.Length != 0 && writtenSlices.Contains(one.Slice.Id) || IsLive(one.Slice.Id));
+        foreach (var one in areNeeded[false]) owed.Remove(peer, one.Slice.Id);
+        return [.. areNeeded[true]];
+    }
+
+    // Small slices wait for each other, so that they share a flush. A large one is written while the next is read.
+    private static IEnumerable<IEnumerable<OwedSlice>> GroupSmall(List<OwedSlice> slices) =>
+        slices.GroupBy(one => one.Slice.Length < SmallBytes ? default : one.Slice.Id);
+
+    private async Task CopyTogetherAsync(NodePeer peer, IEnumerable<OwedSlice> slices, CancellationToken cancellation)
+    {
+        var fetched = await Task.WhenAll(slices.Select(one => FetchAsync(peer, one, cancellation)));
+        await Task.WhenAll(fetched.OfType<Fetched>().Select(one => DeliverAsync(peer, one, cancellation)));
+    }
+
+    // Null if there is nothing to deliver.
+    private async Task<Fetched?> FetchAsync(NodePeer peer, OwedSlice one, CancellationToken cancellation)
+    {
+        var (slice, nodes) = (one.Slice, peers.Layout.NodesOf(one.Slice.Id));
+        if (!nodes.Contains(peer))
         {
             owed.Remove(peer, slice.Id);
-            return true;
+            return null;
         }
 
-        var began = await pace.BeginAsync(slice.Length, cancellation);
-        var isDone = !HasSource(peer, nodes) && await FindOnNodeAsync(peer, nodes.ShardOf(peer), one, cancellation)
-            || await DeliverAsync(peer, nodes.ShardOf(peer), one, live, cancellation);
-        await pace.RestAsync(began, cancellation);
-        return isDone;
+        if (!HasSource(peer, nodes) && await FindOnNodeAsync(peer, nodes.ShardOf(peer), one, cancellation)) return null;
+
+        var (outcome, run) = await fetch.FetchAsync(slice, 0, slice.Length, peer, cancellation);
+        if (run is not null) return new Fetched(one, nodes.ShardOf(peer), run);
+
+        // There is no good copy. If the slice is live, it stays owed, so that status and verify report it.
+        if (outcome == StoreOutcome.Damaged && !IsLive(slice.Id)) owed.Remove(peer, slice.Id);
+        return null;
     }
 
     private static bool HasSource(NodePeer peer, SliceNodes nodes) =>
@@ -58,26 +102,17 @@ internal sealed class SliceCopying(
         return true;
     }
 
-    private async Task<bool> DeliverAsync(NodePeer peer, Shard shard, OwedSlice one, bool live, CancellationToken cancellation)
+    private async Task DeliverAsync(NodePeer peer, Fetched fetched, CancellationToken cancellation)
     {
-        var slice = one.Slice;
-        var (outcome, run) = await fetch.FetchAsync(slice, 0, slice.Length, peer, cancellation);
-        if (run is null)
-        {
-            // There is no good copy. If the slice is live, it stays owed, so that status and verify report it.
-            if (outcome == StoreOutcome.Damaged && !live) owed.Remove(peer, slice.Id);
-            return outcome == StoreOutcome.Damaged;
-        }
-
-        var written = await peer.WriteAsync(volume, shard, slice, run, one.Damaged, cancellation);
+        var ((slice, isDamaged), shard, run) = fetched;
+        var written = await peer.WriteAsync(volume, shard, slice, run, isDamaged, cancellation);
         run.Release();
-        if (written != NodeOutcome.Ok) return false;
+        if (written != NodeOutcome.Ok) return;
 
         owed.Remove(peer, slice.Id);
-        if (one.Damaged) peer.CountRepair();
+        if (isDamaged) peer.CountRepair();
         Interlocked.Increment(ref _slices);
         Interlocked.Add(ref _bytes, slice.Length);
-        return true;
     }
 
     private bool IsLive(SliceId slice)
@@ -85,4 +120,6 @@ internal sealed class SliceCopying(
         using var snapshot = store.OpenSnapshot();
         return SystemRows.TryFindLiveSlice(snapshot, slice, out _);
     }
+
+    private sealed record Fetched(OwedSlice Owed, Shard Shard, CachedRun Content);
 }

@@ -42,7 +42,7 @@ internal sealed class VolumeWork : IAsyncDisposable
         (_peers, _housekeeping, _volume, _time, _logger) = (peers, housekeeping, options.Volume, time, logger);
         (_recovered, _store) = (recovered, store);
         Heal = new Heal(recovered, peers, options, time, logger);
-        Scrub = new Scrub(recovered.Identity, peers, store, Owed, Heal, options, time, logger);
+        Scrub = new Scrub(recovered.Identity, peers, store, Owed, Heal.Traffic, options, time, logger);
         var readBack = new SliceReadBack(
             recovered.Identity, peers, Owed, new RateLimit(options.HealBytesPerSecond, time));
         _drain = new SpillDrain(recovered, readBack, time, logger);
@@ -64,7 +64,7 @@ internal sealed class VolumeWork : IAsyncDisposable
     /// <param name="trays">Moves the trays; runs until cancelled.</param>
     public void Start(Func<CancellationToken, Task> change, Func<CancellationToken, Task> history, Func<CancellationToken, Task> trays)
     {
-        Slices.MissedDiscard = NodeCameBack;
+        Slices.MissedDiscard = Sweep;
 
         // Comparing the inventories of a hundred nodes at once would keep the gateway from its waiting clients for a second.
         foreach (var (at, peer) in _peers.Holders.Index()) Serve(peer, at < NodesAtOnce ? TimeSpan.Zero : at * NodeStagger);
@@ -89,7 +89,8 @@ internal sealed class VolumeWork : IAsyncDisposable
         if (_nodes.ContainsKey(peer)) return;
 
         var leaving = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
-        var healing = peer.IsWitness ? Task.CompletedTask : StartAsync(Heal.RunAsync);
+        var healing = peer.IsWitness ? Task.CompletedTask
+            : Task.WhenAll(StartAsync(Heal.RunAsync), StartAsync((_, cancellation) => Heal.SweepOf(peer).RunAsync(cancellation)));
         _nodes[peer] = new NodeWork(leaving, Task.WhenAll(healing, StartAsync(Scrub.RunAsync)));
 
         Task StartAsync(Func<NodePeer, CancellationToken, Task> work) => GuardAsync(
@@ -135,6 +136,11 @@ internal sealed class VolumeWork : IAsyncDisposable
         await _running;
         foreach (var work in _nodes.Values) await work.DisposeAsync();
         _closing.Dispose();
+    }
+
+    private void Sweep(NodePeer peer)
+    {
+        if (_nodes.ContainsKey(peer)) Heal.SweepOf(peer).Schedule();
     }
 
     private async Task GuardAsync(Func<CancellationToken, Task> work, CancellationToken cancellation)

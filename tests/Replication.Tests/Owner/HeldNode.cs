@@ -28,6 +28,9 @@ internal sealed class HeldNode(INodeRequests inner) : INodeRequests
     /// <summary>Called before the node gets a write of a slice, a request for its inventory, or a discard.</summary>
     public Func<string, SliceId, Task> Before { get; set; } = (_, _) => Task.CompletedTask;
 
+    /// <summary>Asked for each request for the inventory, with its first id.</summary>
+    public Func<SliceId, bool> FailsToList { get; init; } = _ => false;
+
     /// <summary>Requests to the journal are dropped, while the link stays open.</summary>
     public bool IsDeaf { get; init; }
 
@@ -60,11 +63,17 @@ internal sealed class HeldNode(INodeRequests inner) : INodeRequests
     public async ValueTask<InventoryReply> InventoryAsync(InventoryRequest request, CancellationToken cancellation)
     {
         await Before("list", request.From).WaitAsync(cancellation);
-        return await inner.InventoryAsync(request, cancellation);
+        return FailsToList(request.From) ? new InventoryReply(NodeOutcome.Failed, default, true) : await inner.InventoryAsync(request, cancellation);
     }
 
-    public ValueTask<ScrubReply> ScrubAsync(ScrubRequest request, CancellationToken cancellation) =>
-        inner.ScrubAsync(request, cancellation);
+    /// <summary>Called before each step of scrub, with its position.</summary>
+    public Func<SliceId, Task> Scrubbing { get; init; } = _ => Task.CompletedTask;
+
+    public async ValueTask<ScrubReply> ScrubAsync(ScrubRequest request, CancellationToken cancellation)
+    {
+        await Scrubbing(request.From).WaitAsync(cancellation);
+        return await inner.ScrubAsync(request, cancellation);
+    }
 
     public ValueTask<VerifySlicesReply> VerifySlicesAsync(
         VerifySlicesRequest request, CancellationToken cancellation)

@@ -203,17 +203,17 @@ public sealed class VolumeHostTests : IAsyncDisposable
     [Test]
     public async Task A_slice_of_this_owner_stays_although_nothing_refers_to_it_yet()
     {
-        var host = await _cluster.OpenAsync();
+        var host = await _cluster.OpenAsync(options => options with { DiscardDelay = TimeSpan.FromMilliseconds(10) });
         await TestCluster.UntilAsync(() => host.Status.Nodes.All(node => node.State == "up"), "all nodes are up");
         var waiting = (await host.Store.WriteSliceAsync(new byte[5000])).Slice;
-        await TestCluster.UntilAsync(() => host.Status.Nodes.All(node => node.SliceCount == 1), "all nodes have it");
+        var (deleted, _) = await TestCluster.WriteAsync(host.Store, 6000, 1);
+        await TestCluster.UntilAsync(() => host.Status.Nodes.All(node => node.SliceCount == 2), "all nodes have both");
         await _cluster[0].StopAsync();
-        await TestCluster.WriteAsync(host.Store, 6000, 1);
+        Assert.That(await host.Store.ExecuteAsync(new TestCluster.Free(deleted)), Is.EqualTo(StoreOutcome.Ok));
+        await TestCluster.UntilAsync(() => Node(host, 1).SliceCount == 1, "the discard is sent");
 
-        // A node that comes back is compared before it is healed.
         await _cluster[0].StartAsync();
-        await TestCluster.UntilAsync(() => host.Status.HealedSlices > 0 && host.Status.Nodes[0].OwedSlices == 0, "the node is healed");
-        Assert.That(host.Status.OrphansFreed, Is.Zero);
+        await TestCluster.UntilAsync(() => host.Status.OrphansFreed > 0 && Node(host, 0).SliceCount == 1, "the node drops what was deleted meanwhile");
         Assert.That(await host.Store.ExecuteAsync(new TestCluster.ReferTo(waiting)), Is.EqualTo(StoreOutcome.Ok));
         Assert.That((await host.VerifyAsync([waiting], default)).Differences, Is.Empty);
     }

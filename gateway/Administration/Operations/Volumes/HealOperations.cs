@@ -61,24 +61,26 @@ internal sealed class HealOperations(GatewayVolumes volumes, FileServer server)
         if (now) await owned.HealAsync(only, cancellation);
 
         var owed = owned.Owed.Where(copy => only is null || only.Contains(copy.Slice.Id)).ToList();
-        var nodes = owned.Status.Nodes.ToDictionary(node => node.Node, node => node.State);
+        var nodes = owned.Status.Nodes.Select(node => ToReport(volume, node, only is null ? null : owed))
+            .Where(node => node.Slices > 0).OrderBy(node => node.Node, StringComparer.Ordinal).ToList();
         var bySlice = owed.ToLookup(copy => copy.Slice.Id);
         var files = owed.Count == 0
             ? []
             : tree.Slices.FindFiles(names, owed.Select(copy => copy.Slice.Id).ToHashSet(), HealReport.FilesMax, cancellation);
         return new HealReport
         {
-            OwedSlices = owed.Count,
-            OwedBytes = owed.Sum(copy => (long)copy.Slice.Length),
-            Nodes =
-            [
-                .. owed.GroupBy(copy => copy.Node).OrderBy(copies => copies.Key, StringComparer.Ordinal).Select(copies => new OwingReport(
-                    volume, copies.Key, nodes.GetValueOrDefault(copies.Key, "down"), copies.Count(),
-                    copies.Sum(copy => (long)copy.Slice.Length))),
-            ],
+            OwedSlices = nodes.Sum(node => node.Slices),
+            OwedBytes = nodes.Sum(node => node.Bytes),
+            Nodes = nodes,
             Files = [.. files.Select(file => ToReport(volume, file, bySlice))],
         };
     }
+
+    // The status also counts what does not fit into the ledger.
+    private static OwingReport ToReport(string volume, NodeStanding node, List<OwedCopy>? only) =>
+        only?.FindAll(copy => copy.Node == node.Node) is { } copies
+            ? new OwingReport(volume, node.Node, node.State, copies.Count, copies.Sum(copy => (long)copy.Slice.Length))
+            : new OwingReport(volume, node.Node, node.State, node.OwedSlices, node.OwedBytes);
 
     private static OwedFileReport ToReport(string volume, FoundFile file, ILookup<SliceId, OwedCopy> owed)
     {

@@ -35,6 +35,17 @@ public sealed class StatusAlertsTests
         Assert.That(rules, Is.Not.Empty.And.SubsetOf(AlertRule.All.Select(rule => (rule.Name, rule.For))));
     }
 
+    [TestCase(null, null, ExpectedResult = false)]
+    [TestCase(59, 29, ExpectedResult = false)]
+    [TestCase(61, 29, ExpectedResult = true)]
+    [TestCase(null, 61, ExpectedResult = true)]
+    public bool A_scrub_is_overdue_after_sixty_days(int? endedDaysAgo, int? beganDaysAgo)
+    {
+        var (now, day) = (DateTimeOffset.UnixEpoch, TimeSpan.FromDays(1));
+        var node = Up with { ScrubbedAt = now - endedDaysAgo * day, ScrubBeganAt = now - beganDaysAgo * day };
+        return new StatusAlerts().Find(With(node), now).Any(alert => alert.Rule == "ScrubOverdue");
+    }
+
     // Over a range, such a panel shows the last value that there was, however old.
     [Test]
     public void The_figures_of_the_dashboard_are_of_this_moment()

@@ -111,7 +111,8 @@ public sealed class MembershipChangeTests : IAsyncDisposable
     [Test]
     public async Task A_change_is_given_up_in_the_middle()
     {
-        var host = await OpenAsync(3);
+        // Both new members are needed, so the change cannot end while n3 hangs.
+        var host = await OpenAsync(2);
         await WriteAsync(host.Store);
         var heldUp = new TaskCompletionSource();
         await _cluster[3].StopAsync();
@@ -125,7 +126,7 @@ public sealed class MembershipChangeTests : IAsyncDisposable
         await heldUp.Task.WaitAsync(TimeSpan.FromSeconds(60));
         Assert.That(await host.ChangeMembersAsync(new MemberRequest { Cancels = true }, default), Is.Null);
         await TestCluster.UntilAsync(() => host.Status.Change is null, "the change is given up");
-        Assert.That(Members(host), Is.EqualTo(new[] { "n0", "n1", "n2" }));
+        Assert.That(Members(host), Is.EqualTo(new[] { "n0", "n1" }));
         await WriteAsync(host.Store);
         await CheckAsync(host);
         Assert.That(

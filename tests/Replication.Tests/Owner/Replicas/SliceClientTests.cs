@@ -194,7 +194,7 @@ public sealed class SliceClientTests(LinkKind kind)
         var (outcome, _) = await _client.Fetch.FetchAsync(slice, 0, slice.Length, null, default);
         Assert.That(outcome, Is.EqualTo(StoreOutcome.Damaged));
         Assert.That(_peers.All(peer => peer.DamageFound > 0));
-        Assert.That(_owed.Peek(_peers[0], 10, 0), Is.EqualTo(new[] { new OwedSlice(slice, true) }));
+        Assert.That(_owed.Peek(_peers[0], 10, default), Is.EqualTo(new[] { new OwedSlice(slice, true) }));
     }
 
     [Test]
@@ -244,7 +244,7 @@ public sealed class SliceClientTests(LinkKind kind)
         _client.Discard([slice.Id]);
         foreach (var node in _nodes) node.Slices.Clear();
         _owed.Add(_peers[0], slice);
-        Assert.That(await Copying().CopyAsync(_peers[0], new OwedSlice(slice, Damaged: false), default), Is.True);
+        Assert.That(await Copying().CopyAsync(_peers[0], default, new CopyWindow(), default), Is.EqualTo((slice.Id, true)));
         Assert.That(_peers.Select(_owed.CountOf), Is.All.Zero);
     }
 
@@ -255,7 +255,7 @@ public sealed class SliceClientTests(LinkKind kind)
         await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.ContainsKey(slice.Id)), "all have it");
         _nodes[0].Slices.Clear();
         _owed.Add(_peers[0], slice);
-        Assert.That(await Copying().CopyAsync(_peers[0], new OwedSlice(slice, Damaged: false), default), Is.True);
+        Assert.That(await Copying().CopyAsync(_peers[0], default, new CopyWindow(), default), Is.EqualTo((slice.Id, true)));
         Assert.That(_nodes[0].Slices.ContainsKey(slice.Id));
         Assert.That(_peers.Select(_owed.CountOf), Is.All.Zero);
     }
@@ -384,7 +384,7 @@ public sealed class SliceClientTests(LinkKind kind)
 
     private SliceCopying Copying() => new(
         new VolumeEpoch(Guid.Empty, 3), _peers, new MemoryVolumeStore(), _client.Fetch, _client.Written, _owed,
-        new HealPace(1L << 30, () => 0, TimeProvider.System));
+        new HealPace(1L << 30, () => 0, TimeProvider.System), TimeProvider.System);
 
     private sealed class Source : IPayloadSource, IPayloadLender
     {

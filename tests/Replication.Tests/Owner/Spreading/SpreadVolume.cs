@@ -1,3 +1,4 @@
+using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Spreading;
 using Gateway.Replication.Slices;
@@ -21,6 +22,8 @@ internal sealed class SpreadVolume : IAsyncDisposable
     public VolumeHost Host { get; private set; } = null!;
 
     public TimeSpan RebuildAfter { get; set; } = TimeSpan.FromHours(1);
+
+    public int OwedSlicesMax { get; set; } = ReplicationOptions.DefaultOwedSlicesMax;
 
     public LayoutStatus Status => Host.Status.Layout!;
 
@@ -69,6 +72,7 @@ internal sealed class SpreadVolume : IAsyncDisposable
         DiscardDelay = TimeSpan.FromMilliseconds(100),
         HealBytesPerSecond = 1 << 30,
         RebuildAfter = RebuildAfter,
+        OwedSlicesMax = OwedSlicesMax,
     });
 
     public async Task<string?> TryAsync(LayoutRequest request) =>

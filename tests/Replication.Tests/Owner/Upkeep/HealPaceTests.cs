@@ -38,8 +38,8 @@ public sealed class HealPaceTests
         }
 
         var last = await pace.BeginAsync(1, default);
-        _time.Advance(Work);
-        Assert.That(pace.RestAsync(last, default).AsTask().IsCompletedSuccessfully, "Nobody was served since the rest before.");
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.That(pace.RestAsync(last, default).AsTask().IsCompletedSuccessfully, "Nobody was served for a second.");
     }
 
     [Test]
@@ -55,9 +55,13 @@ public sealed class HealPaceTests
     }
 
     [Test]
-    public async Task The_rate_holds()
+    public async Task The_rate_holds_only_with_clients_or_if_it_was_set([Values] bool isSet)
     {
         var pace = Pace();
+        Assert.That(pace.BeginAsync(BytesPerSecond * 60, default).AsTask().IsCompletedSuccessfully);
+        if (isSet) pace.SetRate(BytesPerSecond);
+        else _served++;
+
         var second = pace.BeginAsync(BytesPerSecond, default).AsTask();
         _time.Advance(TimeSpan.FromSeconds(0.9));
         Assert.That(second.IsCompleted, Is.False);

@@ -15,7 +15,7 @@ public sealed class ScrubPaceTests
         foreach (var (requests, seconds) in new[] { (0, 1), (1, 8), (5, 8), (0, 1) })
         {
             served += requests;
-            var rest = pace.RestAsync(BytesPerSecond, default).AsTask();
+            var rest = pace.RestAsync(BytesPerSecond, 0, default).AsTask();
             time.Advance(TimeSpan.FromSeconds(seconds - 0.5));
             Assert.That(rest.IsCompleted, Is.False);
             time.Advance(TimeSpan.FromSeconds(0.5));
@@ -23,19 +23,32 @@ public sealed class ScrubPaceTests
         }
     }
 
-    [TestCase(0, true, 60)]
-    [TestCase(36, true, 3600)]
-    [TestCase(36, false, 60)]
-    [TestCase(100_000_000, true, 30 * 24 * 3600)]
-    public async Task The_pause_grows_with_what_a_whole_round_has_read(int mebibytes, bool isComplete, int seconds)
+    [Test]
+    public async Task Twenty_terabytes_take_at_most_thirty_days_with_clients()
+    {
+        const long nodeBytes = 20_000_000_000_000, steps = 100_000;
+        var (time, served) = (new ManualTime(), 0);
+        var rest = new ScrubPace(BytesPerSecond, () => served++, time).RestAsync(nodeBytes / steps, nodeBytes, default).AsTask();
+        time.Advance(TimeSpan.FromDays(25) / steps);
+        Assert.That(rest.IsCompleted, Is.False);
+        time.Advance(TimeSpan.FromDays(5) / steps);
+        await rest.WaitAsync(TimeSpan.FromSeconds(30));
+    }
+
+    [TestCase(36, 0, 1)]
+    [TestCase(100_000_000, 28, 48)]
+    public void The_pause_grows_with_the_round_and_ends_thirty_days_after_its_beginning(int mebibytes, int roundDays, int pauseHours)
     {
         var time = new ManualTime();
         var pace = new ScrubPace(BytesPerSecond, () => 0, time);
-        var rest = pace.RestAsync(mebibytes * BytesPerSecond, default);
-        time.Advance(TimeSpan.FromMinutes(1));
-        await rest;
+        var round = new ScrubRound(1, default, mebibytes * BytesPerSecond, time.GetUtcNow().AddDays(-roundDays), time.GetUtcNow());
 
-        Assert.That(pace.EndRound(isComplete), Is.EqualTo(TimeSpan.FromSeconds(seconds)));
-        Assert.That(pace.EndRound(isComplete: true), Is.EqualTo(TimeSpan.FromMinutes(1)), "the next round counts from zero");
+        Assert.That(new[] { -1, 0, pauseHours * 3600 - 1, pauseHours * 3600 }.Select(IsDueAfter), Is.EqualTo([true, false, false, true]));
+
+        bool IsDueAfter(int seconds)
+        {
+            time.IsAhead = TimeSpan.FromSeconds(seconds);
+            return pace.IsDue(round);
+        }
     }
 }
