@@ -8,13 +8,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.RowsBench;
 
-/// <summary>A new volume and its three nodes in this process, linked over TCP.</summary>
+/// <summary>A volume and its three nodes in this process, linked over TCP.</summary>
 internal sealed class LoopbackVolume(string directory) : IAsyncDisposable
 {
     private static readonly LinkTrust Trust = new(ClusterSecret.FromKey(new byte[32]));
 
     private readonly EmbeddedControlPlane _control = EmbeddedControlPlane.Open(Path.Join(directory, "control"));
     private readonly Stack<IAsyncDisposable> _parts = new();
+
+    public OwnedVolume Owned { get; private set; } = null!;
 
     public async Task<IVolumeStore> StartAsync()
     {
@@ -31,7 +33,8 @@ internal sealed class LoopbackVolume(string directory) : IAsyncDisposable
         await site.OpenAsync(default);
         await site.ControlRecord.AdmitFreshAsync(site.Peers, default);
         await site.ControlRecord.ClaimEpochAboveAsync(0, default);
-        return Keep(await OwnedVolume.OpenAsync(site, default)).Store;
+        Owned = Keep(await OwnedVolume.OpenAsync(site, default));
+        return Owned.Store;
     }
 
     public async ValueTask DisposeAsync()

@@ -10,6 +10,9 @@ using Gateway.RowsBench;
 // volume                    commits, slice writes and slice reads on three nodes, on the disk of TMPDIR
 // reads                     reads confirmed by a majority beside reads under the owner lease
 // coding [KiB]              erasure coding of columns of that size, beside libisal2
+// scale ...                 the steps of `./bench scale`
+if (args is ["scale", .. var step]) return await ScaleStep.RunAsync(step);
+
 var what = args.Length > 0 ? args[0] : "all";
 var count = args.Length > 1 ? int.Parse(args[1], CultureInfo.InvariantCulture) : 1_000_000;
 if (what == "coding") return CodingRates.Run((args.Length > 1 ? count : 256) << 10) ? 0 : 1;

@@ -1,0 +1,41 @@
+#!/usr/bin/env bash
+# ./bench scale: counts what an event costs, at two sizes ten times apart.
+#   scale.sh WORK-DIRECTORY PROGRAM [OPTION...] [PART...]
+set -euo pipefail
+data=$1/scale program=$2
+shift 2
+segments=150000 slices=300000 parts=()
+while [ $# -gt 0 ]; do
+  case $1 in
+  --segments) segments=$2; shift ;;
+  --slices) slices=$2; shift ;;
+  node | sparse | refill) parts+=("$1") ;;
+  *) echo "bench: unknown option $1" >&2; exit 2 ;;
+  esac
+  shift
+done
+[ ${#parts[@]} -gt 0 ] || parts=(node sparse refill)
+ulimit -n 1024
+
+step() { dotnet "$program" scale "$1" "$data" "${@:2}"; }
+
+start_twice() { # PART SEGMENTS STRIDE
+  local start
+  step hollow "$2" "$3"
+  sync -f "$data"
+  for start in first second; do
+    printf '%-22s' "$1, $start start"
+    step start
+  done
+}
+
+for part in "${parts[@]}"; do
+  for divisor in 10 1; do
+    case $part in
+    node) start_twice node $((segments / divisor)) 1 ;;
+    sparse) start_twice sparse $((segments / divisor)) 20 ;;
+    refill) printf '%-22s' refill; step refill $((slices / divisor)) ;;
+    esac
+    rm -rf --one-file-system "$data"
+  done
+done
