@@ -47,6 +47,9 @@ public sealed record FileTreeOptions
     /// <summary>The same for the volume, as last counted in the background. From half of it on, the data of all files moves.</summary>
     public long InlineBytesPerVolumeMax { get; init; } = 512L << 20;
 
+    /// <summary>Slices of a file that cleaning adds up at once. More take further passes over its extents.</summary>
+    internal int CleanedSlicesMax { get; init; } = 128 << 10;
+
     /// <summary>False where reads do not update access times.</summary>
     internal bool NotesAccessTimes { get; init; } = true;
 

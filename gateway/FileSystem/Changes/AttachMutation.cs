@@ -20,7 +20,8 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
 
     public InodeId Inode => id;
 
-    public int Pieces => fragments.Count;
+    /// <summary>It leaves so many extents that they may be worth merging.</summary>
+    public bool IsScattered => fragments.Count >= ExtentRows.MergedExtentsMin;
 
     /// <summary>The slice, or null when the bytes are <see cref="Inline"/>.</summary>
     public SliceRef? Slice { get; init; }
@@ -97,6 +98,7 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
         if (Slice is { } slice && put > 0)
         {
             ExtentRows.AddReferences(context, slice, put, first: !_referenced);
+            if (IsScattered && !_referenced) Churn.Add(context, id.Number, inode, 0, Churn.Earn(slice.Length));
             _referenced = true;
         }
 

@@ -10,15 +10,22 @@ namespace Gateway.FileSystem.Changes;
 /// </summary>
 internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> runs, SliceRef slice) : Mutation
 {
+    private long _movedBytes;
+    private long _cutBytes;
+
+    /// <summary>It empties thin slices. That is no churn, or cleaning would never end.</summary>
+    public bool IsCleaning { get; init; }
+
     /// <summary>The number of new extents that replaced old ones.</summary>
     public int Replaced { get; private set; }
 
     public override void Execute(MutationContext context)
     {
-        Replaced = 0;
+        (Replaced, _movedBytes, _cutBytes) = (0, 0, 0);
         if (context.Epoch != slice.Id.Epoch) return;
 
         var lives = InodeRows.TryGet(context, id, out var inode);
+        var inlineBefore = inode.InlineBytes;
         if (lives)
         {
             foreach (var run in runs) Replace(context, ref inode, run);
@@ -28,12 +35,21 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
         {
             ExtentRows.AddReferences(context, slice, Replaced, first: true);
             InodeRows.Put(context, id.Number, inode);
+            NoteChurn(context, inode, (long)(inlineBefore - inode.InlineBytes));
         }
         else
         {
             context.Reference(slice);
             context.Discard(slice);
         }
+    }
+
+    private void NoteChurn(MutationContext context, in Inode inode, long inlineBytes)
+    {
+        var unusedBytes = slice.Length - _movedBytes;
+        if (unusedBytes == 0 && _movedBytes == inode.Used && Replaced == 1) Churn.Forget(context, id.Number);
+        else if (IsCleaning) Churn.Add(context, id.Number, inode, unusedBytes);
+        else Churn.Add(context, id.Number, inode, unusedBytes + _cutBytes, Churn.Earn(inlineBytes) - runs.Sum(run => run.SliceBytes));
     }
 
     /// <summary>
@@ -53,9 +69,9 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
     private bool IsUnchanged(MutationContext context, in Extent extent) =>
         ExtentRows.TryGet(context, id.Number, extent.End, out var present) && present == extent;
 
-    /// <summary>Moving a single extent from one slice to another gains nothing.</summary>
-    private static bool IsWorth(RelocatedRun run, int first, int count) =>
-        count > 1 || (count == 1 && run.Extents[first].IsInline);
+    /// <summary>A merge gains nothing by moving a single extent from one slice to another.</summary>
+    private bool IsWorth(RelocatedRun run, int first, int count) =>
+        count > 1 || (count == 1 && (IsCleaning || run.Extents[first].IsInline));
 
     private void Replace(MutationContext context, ref Inode inode, RelocatedRun run, int first, int count)
     {
@@ -68,7 +84,7 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
             var extent = run.Extents[i];
             if (extent.IsInline && extent.Length > ExtentRows.InlineKeptBytes)
                 ExtentRows.KeepOldValue(context, id.Number, extent, slice, run.SliceOffset + (int)(extent.Start - run.Start), since);
-            ExtentRows.Remove(context, id.Number, ref inode, extent, isExcluded);
+            _cutBytes += ExtentRows.Remove(context, id.Number, ref inode, extent, isExcluded);
         }
 
         var moved = new Extent
@@ -79,6 +95,7 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
             SliceOffset = run.SliceOffset + (int)(start - run.Start),
         };
         ExtentRows.PutSlice(context, id.Number, ref inode, moved);
+        _movedBytes += moved.Length;
         Replaced++;
     }
 }
@@ -87,4 +104,9 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
 internal sealed record RelocatedRun(IReadOnlyList<Extent> Extents, int SliceOffset)
 {
     public long Start => Extents[0].Start;
+
+    public int Bytes => (int)(Extents[^1].End - Start);
+
+    /// <summary>Of the extents that are in slices already.</summary>
+    public int SliceBytes => Extents.Sum(extent => extent.IsInline ? 0 : extent.Length);
 }

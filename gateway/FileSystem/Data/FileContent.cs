@@ -13,6 +13,7 @@ internal sealed class FileContent
         Dirty = volume.Dirty;
         AccessTimes = new AccessTimes(store, clock, options.AccessTimeDelay, options.NotesAccessTimes);
         Settler = new Settler(store, options, clock, Dirty);
+        Cleaner = new Cleaner(store, Settler, options, clock);
         Changes = new ContentChanges(store, Settler);
         WriteBack = new WriteBack(store, options, clock, logger, Dirty, volume, Changes, Settler);
         DetachedTrees = new DetachedTrees(store, volume, WriteBack);
@@ -35,4 +36,6 @@ internal sealed class FileContent
     public FileWriter Writer { get; }
 
     public Settler Settler { get; }
+
+    public Cleaner Cleaner { get; }
 }

@@ -20,8 +20,7 @@ internal sealed class InlineSweep(
     public long InlineBytes => Volatile.Read(ref _inlineBytes);
 
     /// <summary>The files to settle in this round.</summary>
-    /// <param name="movedWhileBusy">Bytes that were moved out of the rows of each file since its last merge.</param>
-    public List<DueFile> FindDue(IReadOnlyDictionary<InodeId, long> movedWhileBusy)
+    public List<DueFile> FindDue()
     {
         var due = new List<DueFile>();
         var now = Timestamp.NanosecondsNow(clock);
@@ -43,7 +42,7 @@ internal sealed class InlineSweep(
             _sweptBytes += (long)inode.InlineBytes;
             var id = new InodeId(number, inode.Generation);
             if (IsQuiet(number, inode, now)) due.Add(new DueFile(id, Merges: true));
-            else if (HasMuch(inode)) due.Add(new DueFile(id, movedWhileBusy.GetValueOrDefault(id) >= inode.Used));
+            else if (HasMuch(inode)) due.Add(new DueFile(id, Churn.FindMergeBytes(rows, number, inode) >= Churn.MergeBytesMax(inode)));
         }
 
         Volatile.Write(ref _inlineBytes, Math.Max(_inlineBytes, _sweptBytes));

@@ -12,10 +12,7 @@ namespace Gateway.FileSystem.Data;
 /// </summary>
 internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int Bytes, long Next)
 {
-    /// <summary>The fewest adjacent extents that are merged.</summary>
-    public const int MergedExtentsMin = 8;
-
-    private const int ExtentsMax = 1024;
+    private const int ExtentsMax = Relocation.ExtentsMax;
 
     /// <summary>Extents below this may be merged with their neighbours.</summary>
     private const int SmallExtentBytes = 256 << 10;
@@ -26,9 +23,34 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int
     /// </summary>
     private const int MergedMeanBytesMax = 64 << 10;
 
+    /// <summary>What the small writes to a file have earned.</summary>
+    public static MergeBudget FindBudget(IVolumeStore store, InodeId id, CancellationToken cancellation)
+    {
+        long bytes;
+        using (var rows = store.OpenSnapshot())
+        {
+            if (!InodeRows.TryGet(rows, id, out var inode)) return new MergeBudget(0);
+
+            bytes = Churn.FindMergeBytes(rows, id.Number, inode);
+            if (bytes >= inode.Used) return new MergeBudget(bytes);
+        }
+
+        var budget = new MergeBudget(bytes);
+        foreach (var page in Relocation.ReadPages(store, id.Number, cancellation))
+        {
+            for (int at = 0, count; at < page.Count; at += Math.Max(1, count))
+            {
+                count = MergedAt(page, at, SliceLimits.BytesMax);
+                if (count > 0) budget.Reserve(new RelocatedRun(page.GetRange(at, count), 0));
+            }
+        }
+
+        return budget;
+    }
+
     /// <summary>Chooses runs from an offset on, copying inline bytes while the snapshot is open.</summary>
-    /// <param name="merges">True to merge small extents of slices too. Otherwise only inline data moves.</param>
-    public static SettlePass Plan(IVolumeStore store, InodeId inode, long from, bool merges, byte[] bytes)
+    /// <param name="budget">For merging small extents of slices. Without it, only inline data moves.</param>
+    public static SettlePass Plan(IVolumeStore store, InodeId inode, long from, MergeBudget? budget, byte[] bytes)
     {
         using var rows = store.OpenSnapshot();
         if (!InodeRows.TryGet(rows, inode, out _)) return new SettlePass([], 0, 0);
@@ -37,16 +59,17 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int
         ExtentRows.Collect(rows, inode.Number, from, long.MaxValue, ExtentsMax, extents);
         var next = extents.Count == ExtentsMax ? extents[^1].End : 0;
         var runs = new List<RelocatedRun>();
-        var filled = 0;
+        var (filled, nextTry) = (0, 0);
         for (var i = 0; i < extents.Count;)
         {
             var space = SliceLimits.BytesMax - filled;
-            var count = merges ? MergedAt(extents, i, space) : 0;
+            var count = budget is null || i < nextTry ? 0 : AffordedAt(extents, i, space, budget, ref nextTry);
             if (count == 0) count = InlineAt(extents, i, space);
             if (count == 0)
             {
                 // The slice is full: the next pass begins here.
-                if (extents[i].IsInline) return new SettlePass(runs, filled, extents[i].Start);
+                if (extents[i].IsInline || budget is not null && space < SmallExtentBytes)
+                    return new SettlePass(runs, filled, extents[i].Start);
                 i++;
                 continue;
             }
@@ -64,6 +87,16 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int
         return new SettlePass(runs, filled, next);
     }
 
+    /// <param name="nextTry">Of a run that costs too much, shorter and shorter ends are tried.</param>
+    private static int AffordedAt(List<Extent> extents, int first, int space, MergeBudget budget, ref int nextTry)
+    {
+        var count = MergedAt(extents, first, space);
+        if (count == 0 || budget.TryTake(new RelocatedRun(extents.GetRange(first, count), 0))) return count;
+
+        nextTry = first + count / ExtentRows.MergedExtentsMin;
+        return 0;
+    }
+
     /// <summary>Number of neighbouring small extents from an index on that are worth merging, or 0.</summary>
     private static int MergedAt(List<Extent> extents, int first, int space)
     {
@@ -76,7 +109,7 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int
             count++;
         }
 
-        return count >= MergedExtentsMin && bytes / count < MergedMeanBytesMax ? count : 0;
+        return count >= ExtentRows.MergedExtentsMin && bytes / count < MergedMeanBytesMax ? count : 0;
     }
 
     /// <summary>Number of neighbouring inline extents from an index on that fit.</summary>

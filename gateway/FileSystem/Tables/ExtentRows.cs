@@ -20,6 +20,9 @@ internal static class ExtentRows
     /// <summary>Up to this much inline data stays in a file's rows permanently. A file with more has a J row.</summary>
     public const int InlineKeptBytes = 512;
 
+    /// <summary>The fewest adjacent extents that are merged.</summary>
+    public const int MergedExtentsMin = 8;
+
     private const int InlineMarkBytes = 1 + 8;
 
     /// <summary>
@@ -57,17 +60,19 @@ internal static class ExtentRows
         scratch.Clear();
         Collect(rows, number, from, to, budget + 1, scratch);
         var isExcluded = scratch.Count > 0 && ExclusionRows.Covers(rows, number);
-        foreach (var extent in scratch)
+        var (done, cutBytes) = (0, 0L);
+        for (; done < scratch.Count && budget > 0; done++)
         {
-            if (budget <= 0) return Math.Max(from, extent.Start);
+            var extent = scratch[done];
+            var isWhole = extent.Start >= from && extent.End <= to;
 
             // What remains of an inline extent is journaled again, so it costs by its size.
-            budget -= extent.IsInline && (extent.Start < from || extent.End > to) ? 1 + (extent.Length >> 10) : 1;
-            if (extent.Start >= from && extent.End <= to) Remove(rows, number, ref inode, extent, isExcluded);
-            else Carve(rows, number, ref inode, extent, from, to);
+            budget -= extent.IsInline && !isWhole ? 1 + (extent.Length >> 10) : 1;
+            cutBytes += isWhole ? Remove(rows, number, ref inode, extent, isExcluded) : Carve(rows, number, ref inode, extent, from, to);
         }
 
-        return to;
+        if (done > 0) NoteCut(rows, number, inode, cutBytes, clearsAll: from == 0 && to == long.MaxValue);
+        return done < scratch.Count ? Math.Max(from, scratch[done].Start) : to;
     }
 
     /// <summary>Puts an extent into a free range. Its slice must be counted by <see cref="AddReferences"/>.</summary>
@@ -99,8 +104,8 @@ internal static class ExtentRows
         if (held + extents > 1) PutCount(rows, sharedKey, held + extents);
     }
 
-    /// <summary>Drops one reference to the slice; the last one discards it.</summary>
-    public static void Release(MutationContext rows, SliceRef slice, bool isExcluded)
+    /// <summary>Drops one reference to the slice; the last one discards it. True if the slice stays.</summary>
+    private static bool Release(MutationContext rows, SliceRef slice, bool isExcluded)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         var sharedKey = RowKeys.SharedSlice(key, slice.Id);
@@ -108,6 +113,7 @@ internal static class ExtentRows
         if (held == 1) rows.Discard(slice, isInWindow: !isExcluded);
         else if (held == 2) rows.Delete(sharedKey);
         else PutCount(rows, sharedKey, held - 1);
+        return held > 1;
     }
 
     /// <summary>
@@ -132,15 +138,17 @@ internal static class ExtentRows
         rows.KeepOldValue(RowKeys.Extent(key, number, extent.End), row, since);
     }
 
-    /// <summary>Removes a whole extent.</summary>
+    /// <summary>Removes a whole extent. Returns its length if its slice stays, and otherwise 0.</summary>
     /// <param name="isExcluded">From <see cref="ExclusionRows.Covers"/>.</param>
-    public static void Remove(MutationContext rows, ulong number, ref Inode inode, in Extent extent, bool isExcluded)
+    public static int Remove(MutationContext rows, ulong number, ref Inode inode, in Extent extent, bool isExcluded)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         rows.Delete(RowKeys.Extent(key, number, extent.End));
         inode.Used -= extent.Length;
-        if (extent.IsInline) TakeInline(rows, number, ref inode, extent.Length);
-        else Release(rows, extent.Slice, isExcluded);
+        if (!extent.IsInline) return Release(rows, extent.Slice, isExcluded) ? extent.Length : 0;
+
+        TakeInline(rows, number, ref inode, extent.Length);
+        return 0;
     }
 
     public static bool TryGet(IRowReader rows, ulong number, long end, out Extent extent)
@@ -151,7 +159,18 @@ internal static class ExtentRows
         return found;
     }
 
-    private static void Carve(
+    /// <summary>How many extents of all files refer to a slice that has any.</summary>
+    public static int CountOf(IRowReader rows, SliceId slice) =>
+        CountOf(rows, RowKeys.SharedSlice(stackalloc byte[RowKeys.TwoNumbersBytes], slice));
+
+    private static void NoteCut(MutationContext rows, ulong number, in Inode inode, long cutBytes, bool clearsAll)
+    {
+        if (clearsAll || inode.Used == 0) Churn.Forget(rows, number);
+        else if (cutBytes > 0) Churn.Add(rows, number, inode, cutBytes);
+    }
+
+    // Returns the bytes that it has cut from a slice.
+    private static int Carve(
         MutationContext rows, ulong number, ref Inode inode, in Extent extent, long from, long to)
     {
         var left = (int)Math.Max(0, from - extent.Start);
@@ -159,6 +178,7 @@ internal static class ExtentRows
         if (extent.IsInline) CarveInline(rows, number, ref inode, extent, left, right);
         else CarveSlice(rows, number, extent, left, right);
         inode.Used -= extent.Length - left - right;
+        return extent.IsInline ? 0 : extent.Length - left - right;
     }
 
     private static void CarveSlice(MutationContext rows, ulong number, in Extent extent, int left, int right)
@@ -226,7 +246,7 @@ internal static class ExtentRows
         rows.Delete(RowKeys.One(key, RowKeys.InlinePrefix, number));
     }
 
-    private static int CountOf(MutationContext rows, ReadOnlySpan<byte> sharedKey) =>
+    private static int CountOf(IRowReader rows, ReadOnlySpan<byte> sharedKey) =>
         rows.TryGet(sharedKey, out var row) ? BinaryPrimitives.ReadInt32LittleEndian(row) : 1;
 
     private static void PutCount(MutationContext rows, ReadOnlySpan<byte> sharedKey, int count)

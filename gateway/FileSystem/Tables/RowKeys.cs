@@ -42,8 +42,10 @@ internal static class RowKeys
     public const byte FormerNamePrefix = (byte)'n';
     public const byte WaiterPrefix = (byte)'q';
     public const byte UploadPrefix = (byte)'u';
+    public const byte ChurnPrefix = (byte)'v';
     public const byte WaitingQuotaPrefix = (byte)'w';
     public const byte ExclusionPrefix = (byte)'x';
+    public const byte CleaningPrefix = (byte)'y';
 
     /// <summary>The kinds of rows whose history is kept. Locks, opens, recorded replies and counters have none.</summary>
     public static ReadOnlySpan<byte> KindsWithHistory =>

@@ -9,7 +9,7 @@ namespace Gateway.FileSystem.Trees;
 /// <summary>
 /// The background work of a volume. It flushes buffered data and access times, frees what removed files left behind, moves small writes out
 /// of the rows into slices, counts files for quotas, takes the snapshots of the schedule, deletes old tombstones and abandoned uploads,
-/// passes lists on in moved directories, and resumes jobs and saves their progress.
+/// frees overwritten space, passes lists on in moved directories, and resumes jobs and saves their progress.
 /// </summary>
 internal sealed class BackgroundWork : IAsyncDisposable
 {
@@ -32,6 +32,7 @@ internal sealed class BackgroundWork : IAsyncDisposable
                 (add("write buffered data"), WriteOutAsync),
                 (add("free removed files"), ReclaimAsync),
                 (add("move small writes into slices"), SettleAsync),
+                (add("free overwritten space"), CleanAsync),
                 (add("take scheduled snapshots"), SnapshotAsync),
                 (add("count files for quotas"), CountAsync),
                 (add("delete old tombstones and uploads"), SweepAsync),
@@ -69,6 +70,7 @@ internal sealed class BackgroundWork : IAsyncDisposable
         await FollowAsync();
         await ReclaimAsync();
         await SettleAsync();
+        await CleanAsync();
         await SnapshotAsync();
         await CountAsync();
         await SweepAsync();
@@ -111,6 +113,8 @@ internal sealed class BackgroundWork : IAsyncDisposable
     private Task<bool> CountAsync() => _quotas.CountAsync(_stopping.Token);
 
     private Task SettleAsync() => _content.Settler.RunRoundAsync(_stopping.Token);
+
+    private Task CleanAsync() => _content.Cleaner.RunRoundAsync(_stopping.Token);
 
     /// <summary>One timer serves all tasks, because every tick wakes threads of an idle gateway. No task waits for another.</summary>
     private async Task RepeatAsync(TimeSpan period, (LoopState State, Func<Task> Run)[] works)

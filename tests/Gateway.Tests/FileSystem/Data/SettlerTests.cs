@@ -70,13 +70,13 @@ public sealed class SettlerTests : TreeFixture
     }
 
     [Test]
-    public async Task ABusyFileIsMergedOnceAsMuchWasMovedAsItHolds()
+    public async Task ABusyFileIsMergedOnceItHasEarnedTwoMerges()
     {
         var content = Pattern(2, 64 * Block);
         var file = await CreateAsync(Tree.Root, "f");
         await WriteAsync(file, 0, content, WriteStability.Unstable);
         await Tree.Writer.CommitAsync(file, Root);
-        for (var pass = 0; pass < 4; pass++)
+        for (var pass = 0; pass < 6; pass++)
         {
             await OverwriteAsync(file, content, Enumerable.Range(0, 16).Select(i => (i * 4) + (pass & 1)));
             await Tree.RunBackgroundRoundAsync();
@@ -142,7 +142,7 @@ public sealed class SettlerTests : TreeFixture
         var file = await CreateAsync(Tree.Root, "f");
         await OverwriteAsync(file, content, Enumerable.Range(0, 8));
         var copied = new byte[4 << 20];
-        var pass = SettlePass.Plan(Store, file, 0, merges: false, copied);
+        var pass = SettlePass.Plan(Store, file, 0, budget: null, copied);
         Assert.That(pass.Runs, Has.Count.EqualTo(1));
 
         // One block is written again, and another one is overwritten in part.

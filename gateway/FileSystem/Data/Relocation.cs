@@ -1,0 +1,72 @@
+using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Slices;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Data;
+
+/// <summary>Copies runs of extents into one new slice, and lets the file refer to that.</summary>
+internal sealed class Relocation(IVolumeStore store, InodeId inode, IReadOnlyList<RelocatedRun> runs)
+{
+    public const int ExtentsMax = 1024;
+
+    private const int ReadsAtOnce = 8;
+
+    /// <inheritdoc cref="RelocateMutation.IsCleaning"/>
+    public bool IsCleaning { get; init; }
+
+    /// <summary>The slice that could not be read.</summary>
+    public SliceId? Unreadable { get; private set; }
+
+    /// <summary>The extents of a file in pages, each from its own short snapshot.</summary>
+    public static IEnumerable<List<Extent>> ReadPages(IVolumeStore store, ulong number, CancellationToken cancellation)
+    {
+        for (long from = 0; ;)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            var page = new List<Extent>();
+            using (var rows = store.OpenSnapshot()) ExtentRows.Collect(rows, number, from, long.MaxValue, ExtentsMax, page);
+            yield return page;
+            if (page.Count < ExtentsMax) yield break;
+            from = page[^1].End;
+        }
+    }
+
+    /// <param name="buffer">Has the inline bytes in their places already.</param>
+    public async Task<StoreOutcome> RunAsync(byte[] buffer, CancellationToken cancellation)
+    {
+        // The nodes may still take a slice, into the space that is kept for the checkpoint.
+        var bytes = buffer.AsMemory(0, runs[^1].SliceOffset + runs[^1].Bytes);
+        if (store.Space.AvailableBytes < bytes.Length) return StoreOutcome.NoSpace;
+        if (await ReadAsync(bytes, cancellation) is not StoreOutcome.Ok and var failure) return failure;
+
+        var written = await store.WriteContentAsync(inode, bytes, null, cancellation);
+        if (written.Outcome != StoreOutcome.Ok) return written.Outcome;
+
+        var move = new RelocateMutation(inode, runs, written.Slice) { IsCleaning = IsCleaning };
+        var outcome = await store.ExecuteAsync(move, CancellationToken.None);
+        if (outcome == StoreOutcome.NoSpace) await store.ExecuteAsync(new AbandonMutation(written.Slice), CancellationToken.None);
+        return outcome;
+    }
+
+    private async Task<StoreOutcome> ReadAsync(Memory<byte> bytes, CancellationToken cancellation)
+    {
+        var reads =
+            from run in runs
+            from extent in run.Extents
+            where !extent.IsInline
+            select (extent.Slice, extent.SliceOffset, To: bytes.Slice(run.SliceOffset + (int)(extent.Start - run.Start), extent.Length));
+        foreach (var some in reads.Chunk(ReadsAtOnce))
+        {
+            var outcomes = await Task.WhenAll(
+                some.Select(async read => await store.ReadSliceAsync(read.Slice, read.SliceOffset, read.To, cancellation)));
+            var failed = Array.FindIndex(outcomes, outcome => outcome != StoreOutcome.Ok);
+            if (failed < 0) continue;
+
+            Unreadable = some[failed].Slice.Id;
+            return outcomes[failed];
+        }
+
+        return StoreOutcome.Ok;
+    }
+}

@@ -1,0 +1,219 @@
+using Gateway.FileSystem;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Slices;
+using Gateway.Replication.Store;
+using Gateway.Tests.FileSystem.History;
+
+namespace Gateway.Tests.FileSystem.Data;
+
+/// <summary>What overwriting costs. The history keeps every slice, so its size is all that was ever written.</summary>
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class CleanerTests : HistoryFixture
+{
+    private const int Block = 4096, MiB = 1 << 20;
+
+    private readonly Random _random = new(1);
+    private InodeId _file;
+    private byte[] _content = [];
+    private long _written;
+
+    protected override FileTreeOptions Options => base.Options with { CleanedSlicesMax = 16, SettleBytes = MiB };
+
+    [Category("Slow")]
+    [TestCase(16 * Block, WriteStability.Unstable, false, false)]
+    [TestCase(16 * Block, WriteStability.Unstable, true, false)]
+    [TestCase(4 * Block, WriteStability.Unstable, false, true)]
+    [TestCase(2 * Block, WriteStability.FileSync, false, false)]
+    [TestCase(2 * Block, WriteStability.FileSync, true, true)]
+    public async Task AnImageUnderRandomWritesStaysSmallAndCostsFewWrites(int block, WriteStability stability, bool hasHotFifth, bool pauses)
+    {
+        await MakeAsync(16 * MiB);
+        var (blocks, peak) = (_content.Length / block, 0L);
+        while (_written < 4 * _content.Length)
+        {
+            for (var i = 0; i < MiB / block; i++)
+                await OverwriteAsync(_random.Next(hasHotFifth && _random.Next(5) > 0 ? blocks / 5 : blocks) * block, block, stability);
+            await Tree.Writer.CommitAsync(_file, Root);
+            await RunRoundAsync(pauses ? 3 : 0);
+            peak = Math.Max(peak, UsedBytes());
+        }
+
+        var (space, writes) = ((double)peak / _content.Length, (double)(Store.Slices.StoredBytes - _content.Length) / _written);
+        await TestContext.Out.WriteLineAsync($"space {space:0.00}, writes {writes:0.00}");
+        Assert.That(space, Is.LessThan(2.2));
+        Assert.That(writes, Is.LessThan(4));
+        await CheckAsync(_file);
+        await AssertItEndsAsync();
+    }
+
+    [Test]
+    public async Task SmallBurstsWithPausesDoNotRewriteTheImage()
+    {
+        await MakeAsync(16 * MiB);
+        for (var burst = 0; burst < 2; burst++)
+        {
+            for (var i = 0; i < 160; i++) await OverwriteAsync(_random.Next(_content.Length / Block) * Block, Block);
+            await RunRoundAsync();
+        }
+
+        Assert.That(Store.Slices.StoredBytes - _content.Length, Is.LessThanOrEqualTo(_written * 9 / 4));
+        await CheckAsync(_file);
+    }
+
+    [Test]
+    public async Task TheDensestRunIsMergedFirst()
+    {
+        await MakeAsync(4 * MiB);
+        for (var i = 0; i < 8; i++) await OverwriteAsync(i * 16 * Block, Block);
+        for (var i = 0; i < 100; i++) await OverwriteAsync(2 * MiB + i * 2 * Block, Block);
+        await RunRoundAsync();
+
+        Assert.That(ExtentsIn(2 * MiB, 2 * MiB + 199 * Block), Has.Count.EqualTo(1));
+        Assert.That(ExtentsIn(0, MiB), Has.Count.GreaterThan(2));
+    }
+
+    [Test]
+    public async Task ALogWithPausesDoesNotKeepASliceForEachLine()
+    {
+        (_file, _content) = (await CreateAsync(Tree.Root, "f"), new byte[300_000]);
+        for (var offset = 0; offset < _content.Length; offset += 1000)
+        {
+            await OverwriteAsync(offset, 1000);
+            await RunRoundAsync();
+        }
+
+        Assert.That(ExtentsIn(0, MiB), Has.Count.LessThan(100));
+        await CheckAsync(_file);
+    }
+
+    [Test]
+    public async Task ASliceThatTheHistoryNeedsIsLeftByTheFileAfterARestart()
+    {
+        await MakeAsync(4 * MiB);
+        var (before, content) = (Later(), _content.ToArray());
+        Advance(1);
+        await PunchAsync(Block, 3 * MiB);
+        var attributes = await AttributesAsync(_file);
+        await ReopenAsync();
+        await RunRoundAsync();
+
+        Assert.That((UsedBytes(), await AttributesAsync(_file)), Is.EqualTo((MiB, attributes)));
+        await CheckAsync(_file);
+        await AssertItEndsAsync();
+        await RestoreAsync("/f", before, "/old");
+        await CheckAsync(await FindAsync(Tree.Root, "old"), content);
+    }
+
+    [Test]
+    public async Task ASliceThatACloneUsesIsNotCopied()
+    {
+        await MakeAsync(4 * MiB);
+        await OkAsync(Tree.Ranges.CloneAsync(_file, 0, await CreateAsync(Tree.Root, "clone"), 0, 4 * MiB, Root, DataAccess.ByMode));
+        await PunchAsync(Block, 3 * MiB);
+        await AssertItEndsAsync();
+        Assert.That(Store.Slices.StoredBytes, Is.EqualTo(4 * MiB));
+    }
+
+    [Test]
+    public async Task ALostSliceStaysLostAndHoldsUpNoOther()
+    {
+        await MakeAsync(8 * MiB);
+        await PunchAsync(MiB, 6 * MiB);
+        Store.Slices.Discard([ExtentsIn(0, 1).Single().Slice.Id]);
+        await AssertItEndsAsync();
+
+        Assert.That((UsedBytes(), await ReadStatusAsync(Tree, _file, Root) == FileStatus.Ok), Is.EqualTo((5 * MiB, false)));
+    }
+
+    [Test]
+    public async Task WhatIsWrittenDuringTheMoveStays()
+    {
+        await MakeAsync(4 * MiB);
+        await PunchAsync(MiB / 2, 3 * MiB);
+        Store.Interfere = call =>
+        {
+            if (call != StoreCall.WriteSlice) return null;
+
+            Store.Interfere = null;
+            OverwriteAsync(Block, 100).GetAwaiter().GetResult();
+            return null;
+        };
+        await RunRoundAsync();
+
+        Assert.That(_written, Is.EqualTo(100));
+        await CheckAsync(_file);
+    }
+
+    [Test]
+    public async Task AFullVolumeOnlyDelaysIt()
+    {
+        await MakeAsync(4 * MiB);
+        await PunchAsync(0, 3 * MiB);
+        Store.Slices.IsFullUnreported = true;
+        await RunRoundAsync();
+        Assert.That(UsedBytes(), Is.EqualTo(4 * MiB));
+
+        Store.Slices.IsFullUnreported = false;
+        for (var round = 0; round < 2; round++) await RunRoundAsync(30);
+        Assert.That(UsedBytes(), Is.EqualTo(MiB));
+    }
+
+    [Test]
+    public async Task ARemovedFileLeavesNoCount()
+    {
+        await MakeAsync(4 * MiB);
+        await PunchAsync(0, 3 * MiB);
+        await Tree.Names.RemoveAsync(Tree.Root, "f"u8, Root);
+
+        using var rows = Store.OpenSnapshot();
+        Assert.That((Churn.Find(rows, _file.Number), Churn.FindDue(rows, 0)), Is.Default);
+    }
+
+    private async Task MakeAsync(int bytes)
+    {
+        (_file, _content) = (await CreateAsync(Tree.Root, "f"), Pattern(0, bytes));
+        foreach (var (at, part) in _content.Chunk(SliceLimits.BytesMax).Index()) await WriteAsync(_file, at * SliceLimits.BytesMax, part, WriteStability.FileSync);
+        Assert.That(Store.LiveSlices(), Has.Count.EqualTo(bytes / SliceLimits.BytesMax));
+    }
+
+    private async Task OverwriteAsync(int offset, int length, WriteStability stability = WriteStability.FileSync)
+    {
+        _random.NextBytes(_content.AsSpan(offset, length));
+        Assert.That((await WriteAsync(_file, offset, _content[offset..(offset + length)], stability)).Status, Is.EqualTo(FileStatus.Ok));
+        _written += length;
+    }
+
+    private Task PunchAsync(int offset, int length)
+    {
+        Array.Clear(_content, offset, length);
+        return OkAsync(Tree.Ranges.ZeroAsync(_file, offset, offset + length, Root, DataAccess.ByMode));
+    }
+
+    private Task RunRoundAsync(int afterSeconds = 3)
+    {
+        Advance(afterSeconds);
+        return Tree.RunBackgroundRoundAsync();
+    }
+
+    private async Task AssertItEndsAsync()
+    {
+        await RunRoundAsync();
+        using var rows = Store.OpenSnapshot();
+        Assert.That(Churn.FindDue(rows, 0), Is.Null);
+    }
+
+    private async Task CheckAsync(InodeId file, byte[]? content = null)
+    {
+        foreach (var (at, part) in (content ?? _content).Chunk(MiB).Index()) Assert.That((await ReadAsync(file, at * MiB, MiB)).SequenceEqual(part));
+    }
+
+    private long UsedBytes() => ExtentsIn(0, long.MaxValue).Where(extent => !extent.IsInline).Select(extent => extent.Slice).Distinct().Sum(slice => (long)slice.Length);
+
+    private List<Extent> ExtentsIn(long from, long to)
+    {
+        var extents = new List<Extent>();
+        using var rows = Store.OpenSnapshot();
+        ExtentRows.Collect(rows, _file.Number, from, to, int.MaxValue, extents);
+        return extents;
+    }
+}
