@@ -11,5 +11,8 @@ public sealed class LifeSpreadTests
     public Task A_data_machine_beside_a_witness_is_full() => LifeFixture.FollowAsync("fill-disk", new Birth(HasWitness: true));
 
     [Test]
+    public Task Images_are_cleaned_under_a_snapshot_and_coded() => LifeFixture.FollowAsync("overwrite-images snapshot code");
+
+    [Test]
     public Task An_added_disk_of_a_coded_directory_is_lost() => LifeFixture.FollowAsync("code-directory add-disk lose-added-disk");
 }

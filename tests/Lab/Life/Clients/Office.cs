@@ -104,6 +104,8 @@ internal sealed class Office : IDisposable
         for (long offset = 0; offset < bytes; offset += block.Length) await WithDriveAsync(stop => _reader.Write(name, offset, block, stop));
     }
 
+    public Task WriteImagesAsync() => WhileIdleAsync(() => Task.WhenAll(_writers.Select(writer => WithDriveAsync(writer.WriteImage))));
+
     /// <summary>Makes a call in a new session. Returns why it was refused, or null.</summary>
     public Task<string?> TryAsync(string user, string password, string share, Action<SmbDrive, CancellationToken> call) => WithDriveAsync(stop =>
     {

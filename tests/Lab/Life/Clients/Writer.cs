@@ -49,6 +49,15 @@ internal sealed class Writer : IDisposable
 
     public void Release() => _turn.Release();
 
+    /// <summary>Adds a file, and overwrites so much of it in small parts that it is merged and cleaned. Use it while the writer is held.</summary>
+    public void WriteImage(CancellationToken stop)
+    {
+        const int bytes = 1 << 20, partBytesMax = 128 << 10;
+        var path = NextPath();
+        Write(path, [], 0, bytes, stop);
+        for (var part = 0; part < 60; part++) Write(path, _files[path], _random.Next(bytes - partBytesMax), _random.Next(1, partBytesMax), stop);
+    }
+
     public void Dispose()
     {
         _stop.Cancel();
@@ -120,9 +129,11 @@ internal sealed class Writer : IDisposable
         }
     }
 
-    private void Write(string path, byte[] before, int offset, CancellationToken stop)
+    private void Write(string path, byte[] before, int offset, CancellationToken stop) =>
+        Write(path, before, offset, _random.Next(100, SizesMax[_random.Next(SizesMax.Length)]), stop);
+
+    private void Write(string path, byte[] before, int offset, int length, CancellationToken stop)
     {
-        var length = _random.Next(100, SizesMax[_random.Next(SizesMax.Length)]);
         var after = new byte[Math.Max(before.Length, offset + length)];
         before.CopyTo(after, 0);
         _random.NextBytes(after.AsSpan(offset, length));

@@ -28,6 +28,7 @@ internal sealed class VolumeSteps(ClusterLife life)
         new("shorten-history", ShortenHistoryAsync) { SuitsOlderVersion = true },
         new("exclude-history", ExcludeAsync),
         new("archive", () => !_hasArchive, ArchiveAsync),
+        new("overwrite-images", () => life.Office.WriteImagesAsync()) { SuitsOlderVersion = true },
     ];
 
     private Administrator Administrator => life.Administrator;
