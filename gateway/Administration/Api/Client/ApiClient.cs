@@ -45,7 +45,7 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
                 var message = PlainText.Of(hint is null ? $"{detail}" : $"{detail}; {hint}");
                 throw needs == ApiJson.NameOf(LogonStep.Otp)
                     ? new CodeNeededException(message)
-                    : new OperationException(CodeOf(name, response), message);
+                    : new OperationException(CodeOf(name, hint, response), message);
             }
         }
         catch (HttpRequestException error)
@@ -58,9 +58,14 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
 
     public void Dispose() => http.Dispose();
 
-    // An older gateway sends no code, and a newer one may send a code that this version does not know.
-    private static ErrorCode CodeOf(string? name, HttpResponseMessage response) =>
-        Enum.TryParse<ErrorCode>(name, ignoreCase: true, out var code) ? code : new ApiException((int)response.StatusCode, "").Code;
+    // An older gateway sends no code, and a newer one may send a code that this version does not know. Version 0.2 marks an unknown
+    // operation only by its hint.
+    private static ErrorCode CodeOf(string? name, string? hint, HttpResponseMessage response)
+    {
+        if (Enum.TryParse<ErrorCode>(name, ignoreCase: true, out var code)) return code;
+        var status = (int)response.StatusCode;
+        return status is 404 or 405 && hint == "see /api/v1/openapi.json" ? ErrorCode.Unsupported : new ApiException(status, "").Code;
+    }
 
     private async Task<T> ReadAsync<T>(HttpResponseMessage response, CancellationToken stop)
     {

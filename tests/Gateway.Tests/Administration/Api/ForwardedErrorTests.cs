@@ -28,6 +28,15 @@ public sealed class ForwardedErrorTests
         await Assert.ThatAsync(() => api.SendAsync($"GET volumes", null, default), Fails.With(Enum.Parse<ErrorCode>(code), "the cause"));
     }
 
+    [Test]
+    public async Task An_operation_that_a_gateway_of_version_0_2_lacks_is_unsupported([Values(404, 405)] int status)
+    {
+        var gateway = new HttpClient(new Replying(status, """{"detail":"there is no operation POST /api/v1/new","hint":"see /api/v1/openapi.json"}"""));
+        using var api = new ApiClient(gateway, "http://gateway.invalid", () => null, "", "");
+
+        await Assert.ThatAsync(() => api.SendAsync($"POST new", null, default), Throws.Exception.With.Property("Code").EqualTo(ErrorCode.Unsupported));
+    }
+
     private sealed class Replying(int status, string json) : HttpMessageHandler
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
