@@ -45,19 +45,20 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         return status;
     }
 
-    /// <summary>The permissions of the top before and after the change; null if the job will fail.</summary>
-    public (InodePermissions Before, InodePermissions After)? Preview()
+    /// <summary>The permissions of an inode before and after the change; null if the job will fail.</summary>
+    /// <param name="below">Null for the top. What the directories above an inode pass down is not considered.</param>
+    public (InodePermissions Before, InodePermissions After)? Preview(ulong? below = null)
     {
-        if (Plan([new Item(job.Top, 0, job.Path, IsWalked: false, IsPrivate: false)], out var mutations) != FileStatus.Ok) return null;
-
+        var number = below ?? job.Top.Number;
         using var rows = tree.Store.OpenSnapshot();
-        if (!InodeRows.TryGet(rows, job.Top, out var inode)) return null;
-
-        var before = InodePermissions.Read(rows, job.Top.Number, inode);
-        return mutations[0].Decide(rows, job.Top.Number, inode, before) is { } after ? (before, after) : null;
+        if (!InodeRows.TryGet(rows, number, out var inode)) return null;
+        var item = new Item(new InodeId(number, inode.Generation), 0, job.Path, IsWalked: false, IsPrivate: false);
+        if ((below is null && item.Id != job.Top) || Plan([item], out var mutations) != FileStatus.Ok) return null;
+        var before = InodePermissions.Read(rows, number, inode);
+        return mutations[0].Decide(rows, number, inode, before) is { } after ? (before, after) : null;
     }
 
-    /// <summary>The same as lists.</summary>
+    /// <summary>The same for the top, as lists.</summary>
     public (GrantList Before, GrantList After)? PreviewLists() =>
         Preview() is var (before, after) ? (before.ToList(tree.Sids), after.ToList(tree.Sids)) : null;
 

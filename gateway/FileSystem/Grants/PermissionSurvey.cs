@@ -16,7 +16,7 @@ internal sealed class PermissionSurvey(TreeServices tree, PermissionJob job, Fun
 
     /// <summary>The own ACLs below the top, which the job removes. What is in them does not count.</summary>
     /// <param name="counts">Decides for each inode that has one. Null counts all.</param>
-    public Findings<ListOrigin> FindOwnLists(Func<ulong, InodePermissions, bool>? counts)
+    public Findings<ListOrigin> FindOwnLists(Func<ulong, bool>? counts)
     {
         var judge = new OwnLists(job, tree.Sids);
         return Search<ListOrigin>((permissions, _) => judge.Has(permissions) ? permissions.Origin : null, counts);
@@ -40,7 +40,7 @@ internal sealed class PermissionSurvey(TreeServices tree, PermissionJob job, Fun
         });
     }
 
-    private Findings<T> Search<T>(Func<InodePermissions, bool, T?> judge, Func<ulong, InodePermissions, bool>? counts = null)
+    private Findings<T> Search<T>(Func<InodePermissions, bool, T?> judge, Func<ulong, bool>? counts = null)
         where T : struct
     {
         var (first, count, judged) = (new List<(string, T)>(), 0L, new Dictionary<(InodePermissions, bool), T?>());
@@ -52,7 +52,7 @@ internal sealed class PermissionSurvey(TreeServices tree, PermissionJob job, Fun
 
             if (judged.Count == ListsMax) judged.Clear();
             if (!judged.TryGetValue(key, out var verdict)) judged[key] = verdict = judge(key.Permissions, key.IsDirectory);
-            if (verdict is not { } found || counts?.Invoke(number, key.Permissions) == false) continue;
+            if (verdict is not { } found || counts?.Invoke(number) == false) continue;
 
             last = number;
             if (count++ < PathsMax) first.Add((tree.Paths.TextOf(number), found));

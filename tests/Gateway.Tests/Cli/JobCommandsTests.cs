@@ -75,19 +75,25 @@ public sealed class JobCommandsTests : OfficeFixture
         Assert.That(Try(share, "pay", "bob"), Is.EqualTo("bob write"));
     }
 
-    [Test]
-    public async Task A_restore_of_some_entries_warns_that_a_file_returns_from_root_to_its_former_owner()
+    [TestCase("Only", "/pay", "bob will be able to read and write")]
+    [TestCase("OnlyBelow", " --recursive", "/OnlyBelow/pay")]
+    public async Task A_restore_of_some_entries_warns_that_a_file_returns_from_root_to_its_former_owner(string share, string target, string warning)
     {
-        await RunAsync("share add Only --write sales");
-        await PutAsync("/Only/pay");
-        await RunAsync("permission set /Only/pay --write ann --replace --owner bob");
-        await RunAsync("snapshot add only");
-        await RunAsync("permission set /Only/pay --owner 0");
+        await RunAsync($"share add {share} --write sales");
+        foreach (var name in new[] { "pay", "stays" })
+        {
+            await PutAsync($"/{share}/{name}");
+            await RunAsync($"permission set /{share}/{name} --write ann --replace --owner bob");
+        }
 
-        await RunAsync("permission restore /Only/pay --at only --only carl");
+        await RunAsync($"snapshot add {share}");
+        await RunAsync($"permission set /{share}/pay --owner 0");
+        await RunAsync($"permission set /{share}/stays --owner ann");
 
-        Assert.That(Try("Only", "pay", "bob"), Is.EqualTo("bob write"));
-        Assert.That(Errors, Does.Contain("bob will be able to read and write"));
+        await RunAsync($"permission restore /{share}{target} --at {share} --only carl");
+
+        Assert.That(Try(share, "pay", "bob"), Is.EqualTo("bob write"));
+        Assert.That(Errors, Does.Contain(warning).And.Not.Contain($"  /{share}/stays"));
     }
 
     [Test]

@@ -1,7 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Grants;
-using Gateway.FileSystem.History;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
@@ -16,7 +15,8 @@ internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees 
     public AccessPreview Run(Func<bool> goesOn, CancellationToken cancellation)
     {
         var surveyed = tree.Grants.Survey(job, users);
-        if (new PermissionRun(tree, surveyed).Preview() is not var (before, after)) return new AccessPreview();
+        var run = new PermissionRun(tree, surveyed);
+        if (run.Preview() is not var (before, after)) return new AccessPreview();
 
         var lists = new ListComparison(users);
         var liftsLimit = before.Limit != ShareLimit.None && after.Limit == ShareLimit.None;
@@ -25,17 +25,14 @@ internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees 
             Shifts = [.. ListShifts(lists, before, after)],
             Warnings = [.. ListIneffective(), .. liftsLimit ? [$"what is in {job.Path} can then give more than its ACL"] : (string[])[]],
         };
-        if (!job.IsRecursive || !(job.Replaces || job is { Source: not null, Grants: [] })) return preview;
+        if (!job.IsRecursive || !(job.Replaces || job.Source is not null)) return preview;
 
         var own = new PermissionSurvey(tree, surveyed, goesOn, cancellation).FindOwnLists(job.Replaces ? null : OpensAgain);
         return preview with { OwnLists = [.. own.First.Select(one => one.Path)], OwnListCount = own.Count, IsComplete = own.IsComplete };
 
-        // What did not exist then keeps its own ACL.
-        bool OpensAgain(ulong number, InodePermissions now)
-        {
-            using var then = HistoricalRows.Open(tree.Store, new PointInTime(0, job.Source!.Value), out _);
-            return InodePermissions.Find(then, number) is { } old && lists.Compare(now, old, tree.Sids).Any(one => one.To > one.From);
-        }
+        // Those whom the job names are meant to gain.
+        bool OpensAgain(ulong number) => run.Preview(number) is var (now, then)
+            && lists.Compare(now, then, tree.Sids).Any(one => one.To > one.From && !job.Grants.Any(grant => grant.Trustee == one.Trustee));
     }
 
     private IEnumerable<AccessShift> ListShifts(ListComparison lists, InodePermissions before, InodePermissions after)
