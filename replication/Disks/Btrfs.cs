@@ -36,13 +36,6 @@ internal static unsafe class Btrfs
         _ = Libc.Control(directory, SetFlags, &flags);
     }
 
-    /// <summary>The file was made in a directory that <see cref="WriteInPlace"/> prepared.</summary>
-    public static bool IsWrittenInPlace(SafeFileHandle file)
-    {
-        long flags = 0;
-        return Holds(file) && Libc.Control(file, GetFlags, &flags) == 0 && (flags & NoCopyOnWrite) != 0;
-    }
-
     /// <summary>Begins a commit, and does not wait for it.</summary>
     public static void StartCommit(SafeFileHandle directory)
     {

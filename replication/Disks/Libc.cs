@@ -134,7 +134,6 @@ internal static unsafe partial class Libc
     /// <summary>RLIMIT_FSIZE and RLIMIT_NOFILE.</summary>
     public enum Resource
     {
-        FileBytes = 1,
         OpenFiles = 7,
     }
 

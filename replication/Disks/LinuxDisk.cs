@@ -120,6 +120,13 @@ public sealed class LinuxDisk : IDisk, IDisposable
 
     public void Dispose() => _directory.Dispose();
 
+    /// <summary>Flushes a file or a directory.</summary>
+    internal static void Sync(string path)
+    {
+        using var file = OpenHandle(path, Libc.ReadOnly | Libc.CloseOnExec);
+        if (Libc.FSync(file) != 0) throw Failure("fsync", path);
+    }
+
     internal static SafeFileHandle OpenHandle(string path, int flags)
     {
         while (true)

@@ -246,7 +246,7 @@ public sealed class OwnedVolume : IAsyncDisposable
         }
 
         site.AppliedHandover = null;
-        site.NoteCaughtUp();
+        await site.NoteCaughtUpAsync();
         site.Peers.UseTrays(site.Rows);
         recovered.Slices.Fetch.IsOwner = () => owner.LeaseValid;
         await Task.WhenAny(asked, Task.Delay(SpaceTimeout, site.Time, cancellation));

@@ -139,9 +139,9 @@ internal sealed class VolumeSite : IAsyncDisposable
     }
 
     /// <summary>To be called when the rows have caught up with the journal. Deletes those from before a rebuild.</summary>
-    public void NoteCaughtUp()
+    public async Task NoteCaughtUpAsync()
     {
-        Rows!.DropFormer();
+        await Rows!.DropFormerAsync();
         _hasTriedFormer = false;
     }
 
@@ -175,7 +175,7 @@ internal sealed class VolumeSite : IAsyncDisposable
     // A volume that was never owned has nothing to rebuild.
     private LmdbRowStore OpenRows()
     {
-        var rows = LmdbRowStore.Open(Options.RowsDirectory);
+        var rows = LmdbRowStore.Open(Options.RowsDirectory, new LmdbOptions { Time = Time });
         if (rows.HasFoundDamage) _damage = new RowDamage(Time.GetUtcNow(), IsKept: false);
         if (rows.Applied.Index == 0 && Record.Epoch > 0)
             Log.RebuildingAtStart(_logger, Options.Volume, rows.DiscardReason ?? "this gateway has none");

@@ -29,6 +29,9 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
     /// <summary>An earlier version would have served them: all their pages are on the disk, and no reader has met damage.</summary>
     public bool IsWhole => Exists && LmdbMark.Trusts(_path, options.BootId);
 
+    /// <summary>They may be the last copy, so they do not give way on a full disk.</summary>
+    public bool IsNeeded => IsWhole || Exists && !File.Exists(SparePath);
+
     private IEnumerable<string> ReadingPaths => Enumerable.Range(1, ReadingsMax).Select(number => Path.Join(_path, ReadingName + number));
 
     private string SparePath => Path.Join(_path, SpareName);
@@ -56,16 +59,10 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
         return true;
     }
 
-    /// <summary>Moves rows here that can be trusted, in place of any others. They outlast a crash of the machine.</summary>
+    /// <summary>Moves rows here that are flushed and can be trusted, in place of any others. They outlast a crash of the machine.</summary>
     /// <exception cref="DiskException">The disk is full or has failed.</exception>
     public void TakeWhole(string file, string runs)
     {
-        foreach (var path in (Directory.Exists(runs) ? Directory.GetFiles(runs, RunFile.Pattern) : []).Append(file))
-        {
-            using var written = LinuxDisk.OpenHandle(path, Libc.ReadWrite | Libc.CloseOnExec);
-            if (Libc.FDataSync(written) != 0) throw LinuxDisk.Failure("fdatasync", path);
-        }
-
         if (Exists) Delete();
         using var disk = new LinuxDisk(_path);
         LmdbMark.WriteClean(_path);
@@ -95,7 +92,7 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
         try
         {
             var damage = new LmdbDamage(_path);
-            using var environment = new LmdbEnvironment(_path, options with { WriteMap = false }, damage);
+            using var environment = new LmdbEnvironment(_path, options, damage);
             using var runs = new RunFiles(RunsPath, damage, skipsUnreadable: true);
             using var rows = new LmdbSnapshot(environment, environment.Enter(), runs);
             damage.HasChecksums = !rows.Meta.LacksChecksums;
@@ -117,7 +114,7 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
     /// </summary>
     public DiskException GiveWay(DiskException full)
     {
-        if (IsWhole || Exists && !File.Exists(SparePath))
+        if (IsNeeded)
         {
             return new DiskException(
                 DiskFault.Full,

@@ -81,6 +81,9 @@ public interface IRowStore : IDisposable
     /// <summary>Makes everything staged visible in one atomic step.</summary>
     void Publish();
 
+    /// <summary>Brings what is published onto the disk; until then a crash may lose it. False if that fails. Any thread.</summary>
+    Task<bool> FlushAsync() => Task.FromResult(true);
+
     /// <summary>
     /// Drops all rows and the position: the state before the first journal entry. Publishes it. Full runs stay, because what they have
     /// never changes, however the rows are built again.

@@ -12,17 +12,14 @@ namespace Gateway.Replication.Rows;
 internal static unsafe partial class Lmdb
 {
     public const uint OneFile = 0x4000;
-    public const uint NoSync = 0x10000;
     public const uint ReadOnly = 0x20000;
-    public const uint WriteMap = 0x80000;
     public const uint NoThreadLocal = 0x200000;
     public const uint NoLock = 0x400000;
+    public const uint NoReadAhead = 0x800000;
     public const uint NoMemoryInit = 0x1000000;
 
     public const uint CreateTable = 0x40000;
 
-    public const uint PutNew = 0x10;
-    public const uint PutCurrent = 0x40;
     public const uint PutReserve = 0x10000;
     public const uint PutLast = 0x20000;
 
@@ -30,6 +27,7 @@ internal static unsafe partial class Lmdb
     public const int NotFound = -30798;
     public const int PageNotFound = -30797;
     public const int Corrupted = -30796;
+    public const int Panic = -30795;
     public const int MapFull = -30792;
     public const int CursorFull = -30787;
     public const int Incompatible = -30784;
@@ -73,9 +71,6 @@ internal static unsafe partial class Lmdb
 
     [LibraryImport(Library, EntryPoint = "mdb_env_copyfd2")]
     public static partial int Copy(nint environment, SafeFileHandle file, uint flags);
-
-    [LibraryImport(Library, EntryPoint = "mdb_env_sync")]
-    public static partial int Sync(nint environment, int force);
 
     [LibraryImport(Library, EntryPoint = "mdb_env_close")]
     public static partial void CloseEnvironment(nint environment);
@@ -195,5 +190,8 @@ public sealed class LmdbException(string call, int result, string? text)
     /// <summary>A key that was to be appended is not the greatest.</summary>
     internal bool IsOutOfOrder => result == Lmdb.KeyExists;
 
-    internal bool IsInputOutput => result == Libc.InputOutput;
+    internal bool IsMapFull => result == Lmdb.MapFull;
+
+    /// <summary>A write has failed: this one, or an earlier one of the head of the file.</summary>
+    internal bool IsInputOutput => result is Libc.InputOutput or Lmdb.Panic;
 }

@@ -17,14 +17,15 @@ internal sealed class LmdbDirectory : IDisposable
     private const string EarlierRunsName = "history";
 
     private readonly string _path;
-    private readonly LmdbOptions _options;
     private readonly DirectoryLock _lock;
 
     private LmdbDirectory(string path, LmdbOptions options, DirectoryLock directoryLock)
     {
-        (_path, _options, _lock) = (path, options, directoryLock);
+        (_path, Options, _lock) = (path, options, directoryLock);
         Former = new FormerRows(path, options);
     }
+
+    public LmdbOptions Options { get; }
 
     public FormerRows Former { get; }
 
@@ -69,7 +70,7 @@ internal sealed class LmdbDirectory : IDisposable
     /// <summary>Opens the file. If much of it is free, it is first replaced by a compact copy.</summary>
     public LmdbEnvironment OpenEnvironment(LmdbDamage damage)
     {
-        var environment = new LmdbEnvironment(_path, _options, damage);
+        var environment = new LmdbEnvironment(_path, Options, damage);
         try
         {
             if (!environment.TryCopyCompact(CompactPath)) return environment;
@@ -82,7 +83,7 @@ internal sealed class LmdbDirectory : IDisposable
 
         environment.Dispose();
         File.Move(CompactPath, FilePath, overwrite: true);
-        return new LmdbEnvironment(_path, _options, damage);
+        return new LmdbEnvironment(_path, Options, damage);
     }
 
     /// <summary>Makes room for new rows in place of ones that cannot be used. They must be closed.</summary>
@@ -103,7 +104,7 @@ internal sealed class LmdbDirectory : IDisposable
 
     /// <summary>Sets aside the file of open rows, and opens an empty one. The runs stay. Null if the disk is full.</summary>
     public LmdbEnvironment? Replace(LmdbDamage damage) =>
-        Former.TryTake(FilePath, runs: null) ? new LmdbEnvironment(_path, _options, damage) : null;
+        Former.TryTake(FilePath, runs: null) ? new LmdbEnvironment(_path, Options, damage) : null;
 
     /// <summary>Deletes the closed rows, which are only the beginning of a rebuild.</summary>
     public void Discard()
@@ -111,13 +112,13 @@ internal sealed class LmdbDirectory : IDisposable
         File.Delete(FilePath);
         RunFiles.Delete(RunsPath);
         RunFiles.Delete(EarlierRunsPath);
-        LmdbMark.WriteOpen(_path, _options.BootId);
+        Trust();
     }
 
     /// <summary>The rows are set aside when they are opened next.</summary>
     public void Distrust() => LmdbMark.Remove(_path);
 
-    /// <summary>The rows are synced and closed, so they can be trusted after a restart of the machine too.</summary>
+    /// <summary>The rows are closed, so a copy of them can be trusted too.</summary>
     public void MarkClean()
     {
         try
@@ -126,7 +127,7 @@ internal sealed class LmdbDirectory : IDisposable
         }
         catch (DiskException)
         {
-            // The disk is full. The rows can be used until the machine restarts, as after a kill.
+            // The disk is full. The rows can still be used here, as after a kill.
         }
     }
 
@@ -135,9 +136,18 @@ internal sealed class LmdbDirectory : IDisposable
     private void DiscardUntrusted()
     {
         File.Delete(CompactPath);
-        var isMarked = LmdbMark.Trusts(_path, _options.BootId);
-        if (isMarked && !LmdbHead.IsCutOff(FilePath)) LmdbMark.WriteOpen(_path, _options.BootId);
+        var isMarked = LmdbMark.Trusts(_path, Options.BootId);
+        if (isMarked && !LmdbHead.IsCutOff(FilePath)) Trust();
         else if (File.Exists(FilePath)) SetAside(isMarked ? "their file is truncated" : "they were not closed cleanly");
         else Discard();
+    }
+
+    // An earlier version, or a copy of the directory, may have left the files in the page cache only.
+    private void Trust()
+    {
+        var runs = new[] { RunsPath, EarlierRunsPath }.Where(Directory.Exists)
+            .SelectMany(directory => Directory.GetFiles(directory, RunFile.Pattern).Append(directory));
+        foreach (var path in runs.Append(FilePath).Append(_path).Where(Path.Exists)) LinuxDisk.Sync(path);
+        LmdbMark.WriteOpen(_path);
     }
 }

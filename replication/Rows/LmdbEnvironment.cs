@@ -11,17 +11,14 @@ internal sealed class LmdbEnvironment : IDisposable
 {
     public const int RunTablesCount = 4;
 
-    /// <summary>What the transaction that makes the tables changes at most.</summary>
-    private const int MadeTablesPages = 64;
+    /// <summary>The place of the rows in <see cref="Tables"/>.</summary>
+    public const int RowsTable = 0;
 
     /// <summary>Fewer free bytes in the file are not worth a copy.</summary>
     private const long FreeBytesMin = 16 << 20;
 
     /// <summary>A copy of more would delay the start by more than some seconds.</summary>
     private const long CopiedBytesMax = 1L << 30;
-
-    /// <summary>The sparse file is not as long as the map, because backups that know no holes would read all of it.</summary>
-    private const long FirstLengthBytes = 16L << 30;
 
     /// <summary>Tables are entries in the table of the rows. Longer than any key, their names sort behind the rows.</summary>
     private const int TableNameBytes = LmdbMeta.KeyBytes + 1;
@@ -30,10 +27,8 @@ internal sealed class LmdbEnvironment : IDisposable
     private readonly Stack<LmdbReader> _idle = new();
     private readonly nint _handle;
     private readonly LmdbSpace _space;
-    private readonly LmdbDamage _damage;
-    private readonly bool _isWrittenByMap;
+    private readonly uint[] _tables = new uint[1 + RunTablesCount];
     private long _mapBytes;
-    private long _lengthBytes = FirstLengthBytes;
     private int _grown;
     private int _inside;
     private bool _growing;
@@ -44,19 +39,17 @@ internal sealed class LmdbEnvironment : IDisposable
     /// <exception cref="LmdbException">The file is not an LMDB file, or cannot be used for another reason.</exception>
     public LmdbEnvironment(string directory, LmdbOptions options, LmdbDamage damage)
     {
-        _damage = damage;
+        Damage = damage;
         _space = new LmdbSpace(Path.Join(directory, LmdbDirectory.FileName));
-        _isWrittenByMap = options.WriteMap && _space.CanBeMapped;
         try
         {
             Lmdb.Check(Lmdb.CreateEnvironment(out _handle), "env_create");
             Open(directory, options);
             Lmdb.Check(Lmdb.GetShape(_handle, out var shape), "env_stat");
             PageBytes = shape.PageBytes;
-            Fit();
-            Table = OpenTables();
-            if (!_isWrittenByMap) _space.Trim(UsedBytes);
-            _space.Ensure(UsedBytes, 0);
+            _space.Trim(UsedBytes);
+            Write(OpenTables);
+            LinuxDisk.Sync(directory);
         }
         catch (Exception failure)
         {
@@ -68,13 +61,16 @@ internal sealed class LmdbEnvironment : IDisposable
         }
     }
 
-    public uint Table { get; }
+    public LmdbDamage Damage { get; }
+
+    /// <summary>The handle of the table of the rows.</summary>
+    public uint Table => _tables[RowsTable];
 
     /// <summary>That of the machine on which the file was made: 4 KiB on most, 16 KiB on a Raspberry Pi 5.</summary>
     public long PageBytes { get; }
 
-    /// <summary>Tables that take the old values of one run each, in turn.</summary>
-    public IReadOnlyList<uint> RunTables { get; private set; } = [];
+    /// <summary>The handles of all tables: the rows, and then those that take the old values of one run each, in turn.</summary>
+    public IReadOnlyList<uint> Tables => _tables;
 
     /// <summary>Bytes of the file in use, free pages inside it included.</summary>
     public long UsedBytes
@@ -109,7 +105,7 @@ internal sealed class LmdbEnvironment : IDisposable
             if (reader is null)
             {
                 Lmdb.Check(Lmdb.Begin(_handle, 0, Lmdb.ReadOnly, out var transaction), "txn_begin");
-                return new LmdbReader(transaction, _damage);
+                return new LmdbReader(transaction, Damage);
             }
 
             Lmdb.Check(Lmdb.Renew(reader.Transaction), "txn_renew");
@@ -142,17 +138,13 @@ internal sealed class LmdbEnvironment : IDisposable
         }
     }
 
-    public nint BeginWrite()
+    /// <summary>Runs one transaction, and returns when it is on the disk. It runs again if the map was too small.</summary>
+    public void Write(Action<nint> change)
     {
-        EnsureFreeSpace();
-        _space.Begin();
-        Lmdb.Check(Lmdb.Begin(_handle, 0, 0, out var transaction), "txn_begin");
-        return transaction;
+        if (Damage.Found.IsCompleted) throw Damage.Found.Result;
+        while (!TryWrite(change)) GrowWithoutReaders();
+        _space.Extend(UsedBytes);
     }
-
-    /// <summary>Before a transaction changes so much: disk space for the pages it may take.</summary>
-    /// <exception cref="DiskException">The disk is full.</exception>
-    public void EnsureSpace(long usedBytes, long changedBytes) => _space.Ensure(usedBytes, changedBytes);
 
     /// <summary>
     /// Translates a failure that a full disk caused; null for any other. LMDB calls it an input/output error when part of a write fitted.
@@ -173,14 +165,12 @@ internal sealed class LmdbEnvironment : IDisposable
         if (UsedBytes - liveBytes < Math.Max(liveBytes, FreeBytesMin) || liveBytes > CopiedBytesMax) return false;
         if (_space.AvailableBytes < 2 * liveBytes + FreeBytesMin) return false;
 
-        int result;
+        bool isCopied;
         using (var file = LinuxDisk.OpenHandle(path, Libc.ReadWrite | Libc.CreateNew | Libc.CloseOnExec))
-            result = Lmdb.Copy(_handle, file, Lmdb.CopyCompact);
-        if (result != 0) File.Delete(path);
-        return result == 0;
+            isCopied = Lmdb.Copy(_handle, file, Lmdb.CopyCompact) == 0 && Libc.FDataSync(file) == 0;
+        if (!isCopied) File.Delete(path);
+        return isCopied;
     }
-
-    public void Sync() => Lmdb.Check(Lmdb.Sync(_handle, 1), "env_sync");
 
     public void Dispose()
     {
@@ -231,14 +221,13 @@ internal sealed class LmdbEnvironment : IDisposable
 
     private void Open(string directory, LmdbOptions options)
     {
-        const uint flags = Lmdb.NoSync | Lmdb.NoThreadLocal | Lmdb.NoMemoryInit;
-        _mapBytes = options.MapBytes > 0 ? options.MapBytes : LmdbMap.Choose(_isWrittenByMap ? _space : null);
+        _mapBytes = options.MapBytes > 0 ? options.MapBytes : LmdbMap.Choose();
         Lmdb.Check(Lmdb.SetMapSize(_handle, (nuint)_mapBytes), "env_set_mapsize");
         Lmdb.Check(Lmdb.SetTablesMax(_handle, RunTablesCount), "env_set_maxdbs");
         Lmdb.Check(Lmdb.SetReadersMax(_handle, RowLimits.SnapshotsMax + 16), "env_set_maxreaders");
         using var readers = new LmdbReaderTable(directory);
 
-        LmdbFile.Open(_handle, directory, _isWrittenByMap ? flags | Lmdb.WriteMap : flags);
+        LmdbFile.Open(_handle, directory, Lmdb.NoReadAhead | Lmdb.NoThreadLocal | Lmdb.NoMemoryInit);
     }
 
     private long CountLiveBytes()
@@ -246,7 +235,7 @@ internal sealed class LmdbEnvironment : IDisposable
         var reader = Enter();
         try
         {
-            return RunTables.Append(Table).Sum(table =>
+            return _tables.Sum(table =>
             {
                 Lmdb.Check(Lmdb.GetShape(reader.Transaction, table, out var shape), "stat");
                 return shape.Bytes;
@@ -258,19 +247,19 @@ internal sealed class LmdbEnvironment : IDisposable
         }
     }
 
-    private uint OpenTables()
+    private bool TryWrite(Action<nint> change)
     {
         Lmdb.Check(Lmdb.Begin(_handle, 0, 0, out var transaction), "txn_begin");
         try
         {
-            Lmdb.Check(Lmdb.OpenTable(transaction, 0, 0, out var table), "dbi_open");
-            var runs = new uint[RunTablesCount];
-            for (var i = 0; i < runs.Length; i++) runs[i] = OpenRunTable(transaction, i);
-            RunTables = runs;
-            var whole = transaction;
-            transaction = 0;
-            Lmdb.Check(Lmdb.Commit(whole), "txn_commit");
-            return table;
+            change(transaction);
+            (var whole, transaction) = (transaction, 0);
+            Damage.CheckRead(Lmdb.Commit(whole), "txn_commit");
+            return true;
+        }
+        catch (LmdbException failure) when (failure.IsMapFull)
+        {
+            return false;
         }
         finally
         {
@@ -278,7 +267,13 @@ internal sealed class LmdbEnvironment : IDisposable
         }
     }
 
-    private unsafe uint OpenRunTable(nint transaction, int number)
+    private void OpenTables(nint transaction)
+    {
+        Lmdb.Check(Lmdb.OpenTable(transaction, 0, 0, out _tables[RowsTable]), "dbi_open");
+        for (var i = 0; i < RunTablesCount; i++) _tables[1 + i] = OpenRunTable(transaction, i);
+    }
+
+    private static unsafe uint OpenRunTable(nint transaction, int number)
     {
         Span<byte> name = stackalloc byte[TableNameBytes + 1];
         name.Fill(0xFF);
@@ -286,61 +281,28 @@ internal sealed class LmdbEnvironment : IDisposable
         name[^1] = 0;
         fixed (byte* data = name)
         {
-            var opened = Lmdb.OpenTable(transaction, (nint)data, 0, out var table);
-            if (opened != Lmdb.NotFound)
-            {
-                Lmdb.Check(opened, "dbi_open");
-                return table;
-            }
-
-            _space.Ensure(UsedBytes, MadeTablesPages * PageBytes);
-            Lmdb.Check(Lmdb.OpenTable(transaction, (nint)data, Lmdb.CreateTable, out table), "dbi_open");
+            Lmdb.Check(Lmdb.OpenTable(transaction, (nint)data, Lmdb.CreateTable, out var table), "dbi_open");
             return table;
         }
     }
 
-    // By the rows alone: neither the file's length nor the size that LMDB has noted in it says what they need.
-    private void Fit()
+    private void GrowWithoutReaders()
     {
-        var fitting = _mapBytes;
-        while (IsNarrow(UsedBytes, fitting)) fitting *= 2;
-        if (fitting != _mapBytes) Lmdb.Check(Lmdb.SetMapSize(_handle, (nuint)fitting), "env_set_mapsize");
-        _mapBytes = fitting;
-        SetLength();
-    }
-
-    // LMDB makes the file as long as the map whenever it maps it for writing.
-    private void SetLength()
-    {
-        while (IsNarrow(UsedBytes, _lengthBytes)) _lengthBytes *= 2;
-        if (_isWrittenByMap) _space.SetLength(Math.Min(_lengthBytes, _mapBytes));
-    }
-
-    private static bool IsNarrow(long usedBytes, long mapBytes) => usedBytes > mapBytes / 4 * 3;
-
-    // Grows when it is convenient past three quarters, and waits for a moment without readers past seven eighths.
-    private void EnsureFreeSpace()
-    {
-        var used = UsedBytes;
-        if (IsNarrow(used, _lengthBytes)) SetLength();
-        if (!IsNarrow(used, _mapBytes)) return;
         lock (_gate)
         {
-            if (_inside > 0 && used <= _mapBytes / 8 * 7) return;
             _growing = true;
             if (_inside == 0) Grow();
             while (_growing) Monitor.Wait(_gate);
         }
 
         Lmdb.Check(_grown, "env_set_mapsize");
-        SetLength();
     }
 
     // By the last reader that leaves, if there are any. The next one could be inside before the writer has woken.
     private void Grow()
     {
         CloseIdle();
-        _mapBytes *= 2;
+        _mapBytes = 2 * Math.Max(_mapBytes, UsedBytes);
         _grown = Lmdb.SetMapSize(_handle, (nuint)_mapBytes);
         _growing = false;
         Monitor.PulseAll(_gate);

@@ -15,11 +15,10 @@ internal static class LmdbMap
     /// <summary>MAP_PRIVATE, MAP_ANONYMOUS and MAP_NORESERVE.</summary>
     private const int AddressesOnly = 0x2 | 0x20 | 0x4000;
 
-    /// <param name="written">The file, if it is written through the map. LMDB then gives it the length of the map.</param>
-    public static long Choose(LmdbSpace? written)
+    public static long Choose()
     {
         var bytes = BytesMax;
-        while (bytes > BytesMin && !(HasAddresses(bytes * Share) && (written is null || written.CanReach(bytes)))) bytes /= 2;
+        while (bytes > BytesMin && !HasAddresses(bytes * Share)) bytes /= 2;
         return bytes;
     }
 

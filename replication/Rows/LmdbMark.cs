@@ -5,14 +5,15 @@ using Gateway.Replication.Disks;
 namespace Gateway.Replication.Rows;
 
 /// <summary>
-/// A small file beside the rows that tells whether their file can be trusted: written by the same boot of the machine
-/// (a dead process loses nothing that it handed to the kernel), or closed after a sync. Rows that were copied while they were open are not
-/// trusted: their pages are from different times. So the mark of open rows counts only in the file to which it was written.
+/// A small file beside the rows that tells whether their file can be trusted. Rows that were copied while they were open are not: their
+/// pages are from different times. So the mark of open rows counts only in the file to which it was written. Earlier versions did not
+/// flush open rows. Their mark also names the boot of the machine, and counts only during that.
 /// </summary>
 internal static class LmdbMark
 {
     private const string Name = "mark";
     private const string Clean = "clean";
+    private const string Durable = "durable";
 
     /// <summary>A block of its own: Btrfs stores shorter files inline, where each write needs space.</summary>
     private const int Bytes = 4096;
@@ -26,21 +27,23 @@ internal static class LmdbMark
 
         // A backup that is put back over the file leaves its inode, but sets its time.
         var status = StatusOf(path);
-        return text == OpenText(bootId, status) && status.Changed == status.Modified;
+        return (text == OpenText(Durable, status) || text == OpenText(bootId, status)) && status.Changed == status.Modified;
     }
 
-    public static void WriteOpen(string directory, string bootId) => Write(directory, path => OpenText(bootId, StatusOf(path)));
+    /// <param name="validity">The id of a boot gives the mark of an earlier version.</param>
+    public static void WriteOpen(string directory, string validity = Durable) =>
+        Write(directory, path => OpenText(validity, StatusOf(path)));
 
     public static void WriteClean(string directory) => Write(directory, _ => Clean);
 
     /// <summary>
-    /// The next opening sets the rows aside. It needs no space on a full disk, and no flush: what a crash of the machine brings
-    /// back is the mark of another boot.
+    /// The next opening sets the rows aside. It needs no space on a full disk, and no flush: if a power cut brings the mark back, the
+    /// checksums find the damage again.
     /// </summary>
     public static void Remove(string directory) => File.Delete(Path.Join(directory, Name));
 
-    private static string OpenText(string bootId, in Libc.FileStatus status) =>
-        string.Create(CultureInfo.InvariantCulture, $"{bootId} {status.Inode} {status.Born.Seconds}.{status.Born.Nanoseconds}");
+    private static string OpenText(string validity, in Libc.FileStatus status) =>
+        string.Create(CultureInfo.InvariantCulture, $"{validity} {status.Inode} {status.Born.Seconds}.{status.Born.Nanoseconds}");
 
     private static Libc.FileStatus StatusOf(string path)
     {

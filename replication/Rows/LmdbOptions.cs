@@ -1,25 +1,21 @@
+using Gateway.Replication.Disks;
+
 namespace Gateway.Replication.Rows;
 
 /// <summary>Settings of a <see cref="LmdbRowStore"/>.</summary>
 public sealed record LmdbOptions
 {
-    /// <summary>
-    /// Address space reserved at first; doubled when more than three quarters are used. 0 for 1 TiB, or as much as the machine allows.
-    /// </summary>
+    /// <summary>Address space reserved at first; doubled when it is used up. 0 for 1 TiB, or as much as the machine allows.</summary>
     public long MapBytes { get; init; }
 
-    /// <summary>
-    /// Writes through the map instead of a system call per run of pages, where the file system allows it: small transactions
-    /// cost a fifth. Disk space is reserved first, because a store to a page without any would kill the process (SIGBUS).
-    /// </summary>
-    public bool WriteMap { get; init; } = true;
+    /// <summary>The memory of each of the two write buffers. The last transaction in a buffer may exceed it.</summary>
+    public long BufferBytes { get; init; } = 32 << 20;
 
-    /// <summary>Identifies the running kernel; another one means that unsynced pages are lost.</summary>
-    public string BootId { get; init; } = ReadBootId();
+    /// <summary>The changed rows of each write buffer. If they are scattered, its flush needs a page of memory for each.</summary>
+    public int BufferRows { get; init; } = 1 << 16;
 
-    private static string ReadBootId()
-    {
-        const string path = "/proc/sys/kernel/random/boot_id";
-        return File.ReadAllText(path).Trim();
-    }
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Identifies the running kernel. Only under the same one are the rows whole that an earlier version left open.</summary>
+    public string BootId { get; init; } = FileSystemId.ReadBootId();
 }

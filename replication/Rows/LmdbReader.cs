@@ -12,7 +12,7 @@ internal sealed class LmdbReader(nint transaction, LmdbDamage damage)
 
     /// <param name="table">The table that the cursor walks.</param>
     /// <param name="keyBytesMax">A longer key is behind the last row.</param>
-    public LmdbCursor OpenCursor(uint table, int keyBytesMax = RowLimits.KeyBytesMax)
+    public LmdbCursor OpenCursor(uint table, int keyBytesMax)
     {
         var cursor = new LmdbCursor(this, table, TakeHandle(table), keyBytesMax);
         _open.Add(cursor);
@@ -20,11 +20,11 @@ internal sealed class LmdbReader(nint transaction, LmdbDamage damage)
     }
 
     /// <inheritdoc cref="LmdbMoves.TryFind"/>
-    public bool TryFind(uint table, ReadOnlySpan<byte> key, out Lmdb.Bytes value)
+    public bool TryFind(uint table, int keyBytesMax, ReadOnlySpan<byte> key, out Lmdb.Bytes value)
     {
         var handle = TakeHandle(table);
         _idle.Add((table, handle));
-        return new LmdbMoves(handle, RowLimits.KeyBytesMax, Damage).TryFind(key, out value);
+        return new LmdbMoves(handle, keyBytesMax, Damage).TryFind(key, out value);
     }
 
     public void Close(LmdbCursor cursor, uint table, nint handle)

@@ -1,38 +1,27 @@
 using Gateway.Replication.Disks;
+using Gateway.Replication.Rows.Buffers;
 using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Rows;
 
 /// <summary>
-/// Rows in an LMDB file, as a cache of the journal (quorum-protocol.md §10.1). The file is never synced while it is in use. If it
-/// cannot be trusted when it is opened, for example after a crash of the machine, it is set aside (<see cref="FormerRows"/>),
-/// and the rows are rebuilt from a checkpoint and the journal. Every read checks a checksum (<see cref="LmdbValue"/>).
+/// Rows in an LMDB file, as a cache of the journal (quorum-protocol.md §10.1). Changes reach the file through write buffers
+/// (<see cref="BufferedFile"/>). A crash loses those, and the journal is replayed. A file that cannot be trusted is set aside
+/// (<see cref="FormerRows"/>), and the rows are rebuilt from a checkpoint. Every read checks a checksum (<see cref="LmdbValue"/>).
 /// </summary>
 /// <remarks>
-/// The page cache provides the memory. While it stages, the writer has no snapshot of its own, because a map that must grow would wait
-/// for that snapshot. Staged batches should be published every few MiB.
+/// While it stages, the writer has no snapshot of its own, because a map that must grow would wait for that snapshot. Staged batches
+/// should be published every few MiB.
 /// </remarks>
 public sealed class LmdbRowStore : IRowStore
 {
-    /// <summary>Space for the branch pages and the list of free pages of a transaction, with much to spare.</summary>
-    private const int SparePages = 1024;
-
-    /// <summary>
-    /// A rebuild publishes after such a part: each transaction needs disk space for the most that it may change, which is many times what
-    /// small rows take.
-    /// </summary>
-    private const long RebuiltBytesMax = 32 << 20;
-
     private readonly LmdbDirectory _directory;
     private readonly LmdbDamage _damage;
     private readonly RunFiles _runs;
     private readonly RunMover _mover;
-    private volatile LmdbEnvironment _environment;
-    private LmdbHistory _history;
-    private nint _transaction;
-    private nint _cursor;
-    private long _usedBytes;
-    private long _changedBytes;
+    private readonly RowTransaction _transaction = new();
+    private readonly LmdbHistory _history;
+    private volatile BufferedFile _file;
     private long _count;
     private ulong _setHash;
     private bool _isPrepared;
@@ -41,10 +30,11 @@ public sealed class LmdbRowStore : IRowStore
 
     private LmdbRowStore(LmdbDirectory directory, LmdbDamage damage, LmdbEnvironment environment)
     {
-        (_directory, _damage, _environment) = (directory, damage, environment);
+        (_directory, _damage) = (directory, damage);
         _runs = directory.OpenRuns(damage);
+        _file = new BufferedFile(environment, _runs, directory.Options);
         _mover = new RunMover(OpenRows, _runs);
-        _history = new LmdbHistory(environment, _mover);
+        _history = new LmdbHistory(_transaction, _mover);
     }
 
     public AppliedPosition Applied { get; private set; }
@@ -58,7 +48,7 @@ public sealed class LmdbRowStore : IRowStore
     public OpenRun OpenRun => _history.OpenRun;
 
     /// <summary>The bytes of the file that are in use, including free pages within it.</summary>
-    public long UsedBytes => _environment.UsedBytes;
+    public long UsedBytes => _file.Environment.UsedBytes;
 
     /// <summary>Completes when a reader has met damage. The rows must be closed then. Opening them again sets them aside.</summary>
     public Task<LmdbException> Damaged => _damage.Found;
@@ -73,9 +63,7 @@ public sealed class LmdbRowStore : IRowStore
     internal bool HasFoundDamage { get; private set; }
 
     /// <inheritdoc cref="LmdbEnvironment.IsWaitingForReaders"/>
-    internal bool IsWaitingForReaders => _environment.IsWaitingForReaders;
-
-    private long SpareBytes => SparePages * _environment.PageBytes;
+    internal bool IsWaitingForReaders => _file.Environment.IsWaitingForReaders;
 
     /// <summary>Opens or creates the rows in a directory of their own.</summary>
     /// <exception cref="IOException">Another process has them open.</exception>
@@ -91,12 +79,15 @@ public sealed class LmdbRowStore : IRowStore
     {
         if (!_isPrepared) Write(batch, isRebuild: position.Index == 0);
         _isPrepared = false;
+
+        // A crash before this flush would have the rows built again.
+        if (Applied.Index == 0 && position.Index > 0) _ = FlushAsync();
         Reach(position);
     }
 
     public void Prepare(RowBatchReader batch)
     {
-        Invariant.Holds(_transaction == 0 && Applied.Index > 0, "A batch is prepared on published rows.");
+        Invariant.Holds(!_transaction.IsOpen && Applied.Index > 0, "A batch is prepared on published rows.");
         _history.Mark();
         Write(batch, isRebuild: false);
         _isPrepared = true;
@@ -116,11 +107,7 @@ public sealed class LmdbRowStore : IRowStore
         {
             BeginWrite();
             _history.BeginStaged(run);
-            while (oldValues.MoveNext())
-            {
-                EnsureSpace(oldValues.Value.Length);
-                _history.Stage(_transaction, oldValues.Key, oldValues.Value);
-            }
+            while (oldValues.MoveNext()) _history.Stage(oldValues.Key, oldValues.Value);
         }
         catch (Exception failure)
         {
@@ -140,18 +127,26 @@ public sealed class LmdbRowStore : IRowStore
     public void Publish()
     {
         Invariant.Holds(!_isPrepared, "A prepared batch must be staged before it is published.");
-        if (_transaction == 0) return;
+        if (!_transaction.IsOpen) return;
+        _transaction.End(new LmdbMeta(Applied, _count, _setHash, _history.WholeSince, OpenRun.Bytes, UncheckedThrough));
+        _history.Committed();
+    }
+
+    public Task<bool> FlushAsync() => _file.FlushAsync();
+
+    public void Clear()
+    {
+        AbortWrite();
         try
         {
-            _history.End();
-            Lmdb.CloseCursor(_cursor);
-            _cursor = 0;
-            new LmdbMeta(Applied, _count, _setHash, _history.WholeSince, OpenRun.Bytes, UncheckedThrough)
-                .Write(_transaction, _environment.Table);
-            var transaction = _transaction;
-            _transaction = 0;
-            Lmdb.Check(Lmdb.Commit(transaction), "txn_commit");
-            _history.Committed();
+            if (Applied.Index > 0 && !HasFormer) SetAside();
+            BeginWrite();
+            _transaction.Clear(LmdbEnvironment.RowsTable);
+            _history.Clear();
+            (_count, _setHash, UncheckedThrough) = (0, 0, 0);
+            Reach(default);
+            Publish();
+            _file.Flush();
         }
         catch (Exception failure)
         {
@@ -160,37 +155,14 @@ public sealed class LmdbRowStore : IRowStore
         }
     }
 
-    public void Clear()
-    {
-        AbortWrite();
-        if (Applied.Index > 0 && !HasFormer) SetAside();
-        try
-        {
-            BeginWrite();
-            _environment.EnsureSpace(_usedBytes, SpareBytes);
-        }
-        catch (Exception failure) when (_environment.FullDiskOf(failure) is not null)
-        {
-            throw Break(failure)!;
-        }
-
-        Lmdb.CloseCursor(_cursor);
-        Lmdb.Check(Lmdb.Drop(_transaction, _environment.Table, 0), "drop");
-        Lmdb.Check(Lmdb.OpenCursor(_transaction, _environment.Table, out _cursor), "cursor_open");
-        _history.Clear(_transaction);
-        (_count, _setHash, UncheckedThrough) = (0, 0, 0);
-        Reach(default);
-        Publish();
-    }
-
     public void DoubtCheckpoints(ulong through) => UncheckedThrough = Math.Max(UncheckedThrough, through);
 
     public void DropRuns() => _mover.Clear();
 
     /// <summary>To be called when the rows have caught up with the journal: the rebuild has succeeded.</summary>
-    internal void DropFormer()
+    internal async Task DropFormerAsync()
     {
-        if (HasFormer) _directory.Former.Delete();
+        if (HasFormer && (await FlushAsync() || !_directory.Former.IsNeeded)) _directory.Former.Delete();
     }
 
     /// <summary>
@@ -205,20 +177,19 @@ public sealed class LmdbRowStore : IRowStore
         return TryCopyFormer(rows => isUsable(rows.Position) && (AddsUp(rows) || isWhole), doubtsAll: true);
     }
 
-    /// <summary>The rows will be deleted, so <see cref="Dispose"/> does not sync them. They cannot be changed afterwards.</summary>
+    /// <summary><see cref="Dispose"/> will drop the buffers, as a crash does. The rows cannot be changed afterwards.</summary>
     public void Abandon() => _broken = true;
 
-    /// <summary>Waits for open snapshots, syncs and closes. What was staged and not published is lost.</summary>
+    /// <summary>Waits for open snapshots, flushes and closes. What was staged and not published is lost.</summary>
     public void Dispose()
     {
         if (_disposed) return;
         _disposed = true;
         AbortWrite();
-        _mover.Dispose();
-        var isWhole = !_broken && !Damaged.IsCompleted && TrySync();
-        _runs.Dispose();
-        _environment.Dispose();
-        if (isWhole) _directory.MarkClean();
+        var isWhole = !_broken && !Damaged.IsCompleted && TryFlush();
+        Close();
+        if (_file.HasFailed) _directory.Distrust();
+        else if (isWhole && !Damaged.IsCompleted) _directory.MarkClean();
         _directory.Dispose();
     }
 
@@ -291,9 +262,9 @@ public sealed class LmdbRowStore : IRowStore
     {
         while (true)
         {
-            var environment = _environment;
-            if (environment.TryEnter() is { } reader) return new LmdbSnapshot(environment, reader, _runs);
-            ObjectDisposedException.ThrowIf(environment == _environment, this);
+            var file = _file;
+            if (file.TryOpenSnapshot() is { } snapshot) return snapshot;
+            ObjectDisposedException.ThrowIf(file == _file, this);
         }
     }
 
@@ -309,15 +280,16 @@ public sealed class LmdbRowStore : IRowStore
     {
         AbortWrite();
         _mover.Dispose();
+        _file.Dispose();
         _runs.Dispose();
-        _environment.Dispose();
+        _file.Environment.Dispose();
     }
 
     // Rows that do not add up stay as they are, and the nodes are tried first: they may have what was written.
     private void Convert()
     {
         HasFoundDamage = !TryCopyFormer(AddsUp, doubtsAll: false);
-        if (!HasFoundDamage && TrySync()) DropFormer();
+        if (!HasFoundDamage && TryFlush()) _directory.Former.Delete();
     }
 
     private bool TryCopyFormer(Predicate<LmdbSnapshot> isUsable, bool doubtsAll) => _directory.Former.TryRead((rows, runs) =>
@@ -331,35 +303,25 @@ public sealed class LmdbRowStore : IRowStore
         catch (LmdbException failure) when (!_broken)
         {
             Clear();
-            if (_environment.FullDiskOf(failure) is { } full) throw full;
+            if (_file.Environment.FullDiskOf(failure) is { } full) throw full;
             throw;
         }
     });
 
-    // Snapshots that are open go on reading the former file.
+    // Snapshots that are open go on reading the former file. If it cannot be flushed, it has the rows of an earlier entry.
     private void SetAside()
     {
         ObjectDisposedException.ThrowIf(_disposed || _broken, this);
-        var former = _environment;
-        try
-        {
-            _environment = _directory.Replace(_damage) ?? former;
-        }
-        catch (Exception failure)
-        {
-            if (Break(failure) is { } full) throw full;
-            throw;
-        }
-
-        if (_environment == former) return;
-        _history = new LmdbHistory(_environment, _mover);
-        former.Retire();
+        _ = TryFlush();
+        if (_directory.Replace(_damage) is not { } environment) return;
+        (var former, _file) = (_file, new BufferedFile(environment, _runs, _directory.Options));
+        former.Dispose();
+        former.Environment.Retire();
     }
 
     private void Reach(in AppliedPosition position) => (Applied, Count, SetHash) = (position, _count, _setHash);
 
-    // The rows of a rebuild are discarded unless it ends. They have no history yet, and it does not matter if a reader sees part of a
-    // batch.
+    // The rows of a rebuild have no history yet.
     private void Write(RowBatchReader batch, bool isRebuild)
     {
         try
@@ -369,13 +331,6 @@ public sealed class LmdbRowStore : IRowStore
             BeginWrite();
             while (batch.MoveNext())
             {
-                if (isRebuild && _changedBytes > RebuiltBytesMax)
-                {
-                    Publish();
-                    BeginWrite();
-                }
-
-                EnsureSpace(batch.Value.Length);
                 Change(batch.Change, batch.Key, batch.Value, hasHistory: !isRebuild && _history.Keeps(batch.Key));
                 if (!isRebuild) Follow(batch);
             }
@@ -395,95 +350,66 @@ public sealed class LmdbRowStore : IRowStore
 
     private void Follow(in RowBatchReader batch)
     {
-        if (batch.Change == RowChange.Put) _history.Follow(_transaction, batch.Key, batch.Value);
+        if (batch.Change == RowChange.Put) _history.Follow(batch.Key, batch.Value);
         else if (batch.Change == RowChange.Delete) _history.Follow(batch.Key);
     }
 
     private void BeginWrite()
     {
         ObjectDisposedException.ThrowIf(_disposed || _broken, this);
-        if (_transaction != 0) return;
+        if (_transaction.IsOpen) return;
         if (Damaged.IsCompleted) throw Damaged.Result;
-        _transaction = _environment.BeginWrite();
-        _usedBytes = _environment.UsedBytes;
-        _changedBytes = 0;
-        Lmdb.Check(Lmdb.OpenCursor(_transaction, _environment.Table, out _cursor), "cursor_open");
-    }
-
-    // A change copies its leaf page and may split it. A large value has pages of its own.
-    private void EnsureSpace(int valueBytes)
-    {
-        _changedBytes += 2 * _environment.PageBytes + valueBytes;
-        _environment.EnsureSpace(_usedBytes, _changedBytes + SpareBytes);
+        _transaction.Begin(_file);
     }
 
     private void Change(RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool hasHistory)
     {
         if (change == RowChange.OldValue)
         {
-            if (hasHistory) Keep(key, value);
+            if (hasHistory) _history.Keep(key, value);
             return;
         }
 
         // Checked like any read: the hash of a damaged row would spoil the running hash, which goes into the journal.
-        var exists = new LmdbMoves(_cursor, RowLimits.KeyBytesMax, _damage).TryFind(key, out var old);
-        if (exists) _setHash = unchecked(_setHash - RowHash.Of(key, old.Span));
-        if (hasHistory && (exists || change == RowChange.Put)) Keep(key, old.Span);
-        if (change == RowChange.Put) Put(key, value, exists);
-        else if (exists) Delete();
+        var exists = _transaction.TryGet(LmdbEnvironment.RowsTable, key, out var old);
+        if (exists) (_count, _setHash) = (_count - 1, unchecked(_setHash - RowHash.Of(key, old)));
+        if (hasHistory && (exists || change == RowChange.Put)) _history.Keep(key, old);
+        if (change == RowChange.Put) Put(key, value);
+        else if (exists) _transaction.DeleteRow(key);
     }
 
-    private void Keep(ReadOnlySpan<byte> key, ReadOnlySpan<byte> old)
+    private void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        EnsureSpace(old.Length);
-        _history.Keep(_transaction, key, old);
-    }
-
-    private void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool exists)
-    {
-        if (!exists) _count++;
-        _setHash = unchecked(_setHash + RowHash.Of(key, value));
-        _damage.CheckRead(LmdbValue.Put(_cursor, key, value, exists ? Lmdb.PutCurrent : 0), "cursor_put");
-    }
-
-    private void Delete()
-    {
-        _count--;
-        Lmdb.Check(Lmdb.DeleteAtCursor(_cursor, 0), "cursor_del");
+        (_count, _setHash) = (_count + 1, unchecked(_setHash + RowHash.Of(key, value)));
+        _transaction.Put(LmdbEnvironment.RowsTable, key, value);
     }
 
     private void AbortWrite()
     {
-        _history.End();
-        if (_cursor != 0) Lmdb.CloseCursor(_cursor);
-        if (_transaction != 0) Lmdb.Abort(_transaction);
-        _cursor = 0;
-        _transaction = 0;
+        _transaction.End(meta: null);
         _isPrepared = false;
     }
 
-    // If not all rows have reached the disk, nothing is lost, but the file cannot be trusted.
-    private bool TrySync()
+    // The journal has what does not reach the file.
+    private bool TryFlush()
     {
         try
         {
-            _runs.Sync();
-            _environment.Sync();
+            _file.Flush();
             return true;
         }
         catch (Exception failure) when (failure is LmdbException or DiskException)
         {
-            if (!IsShortage(failure)) _directory.Distrust();
             return false;
         }
     }
 
-    // What was staged is gone, so the counts no longer match the file. On a full disk the file is as the last transaction left it, and the
+    // What was staged is gone, so the counts no longer match the file. On a full disk the file is as the last flush left it, and the
     // exception for that is returned. After any other failure, the next opening starts with an empty file.
     private DiskException? Break(Exception failure)
     {
         AbortWrite();
-        var full = _environment.FullDiskOf(failure);
+        var full = _file.Environment.FullDiskOf(failure);
         if (!_broken && full is null && !IsShortage(failure)) _directory.Distrust();
         _broken = true;
         return full is null ? null : _directory.Former.GiveWay(full);

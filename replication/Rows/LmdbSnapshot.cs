@@ -1,13 +1,25 @@
+using Gateway.Replication.Rows.Buffers;
 using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Rows;
 
-/// <summary>A read transaction as a view of the rows.</summary>
-internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reader, RunFiles runs) : IRowSnapshot
+/// <summary>A read transaction and the write buffers over it, as a view of the rows.</summary>
+internal sealed class LmdbSnapshot : IRowSnapshot
 {
-    private LmdbReader? _reader = reader;
-    private LmdbMeta? _meta;
+    private readonly LmdbEnvironment _environment;
+    private readonly RunFiles _files;
+    private readonly BufferVersion? _older;
+    private readonly BufferVersion? _newer;
+    private LmdbReader? _reader;
     private List<IRunReader>? _runs;
+
+    public LmdbSnapshot(
+        LmdbEnvironment environment, LmdbReader reader, RunFiles files, BufferVersion? older = null, BufferVersion? newer = null)
+    {
+        (_environment, _reader, _files, _older, _newer) = (environment, reader, files, older, newer);
+        older?.Buffer.Hold();
+        newer?.Buffer.Hold();
+    }
 
     public AppliedPosition Position => Meta.Position;
 
@@ -17,21 +29,20 @@ internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reade
 
     public LmdbReader Reader => _reader ?? throw new ObjectDisposedException(nameof(LmdbSnapshot));
 
-    public LmdbMeta Meta
-    {
-        get
-        {
-            if (_meta is { } known) return known;
-            var meta = LmdbMeta.Read(Reader, environment.Table);
-            _meta = meta;
-            return meta;
-        }
-    }
+    public LmdbMeta Meta => (_newer ?? _older)?.Meta ?? LmdbMeta.Read(Reader, _environment.Table);
 
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
     {
         value = default;
-        if (key.IsEmpty || key.Length > RowLimits.KeyBytesMax || !Reader.TryFind(environment.Table, key, out var found)) return false;
+        return !key.IsEmpty && key.Length <= RowLimits.KeyBytesMax && TryGet(LmdbEnvironment.RowsTable, key, out value);
+    }
+
+    public bool TryGet(int table, ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
+    {
+        var reader = Reader;
+        value = default;
+        if ((_newer?.Find(table, key, out value) ?? _older?.Find(table, key, out value)) is { } exists) return exists;
+        if (!reader.TryFind(_environment.Tables[table], KeyBytesMaxOf(table), key, out var found)) return false;
         value = found.Span;
         return true;
     }
@@ -40,8 +51,8 @@ internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reade
 
     public IRowCursor? OpenRun(uint run)
     {
-        if (HasTable(run)) return Reader.OpenCursor(LmdbHistory.TableOf(environment, run), OldValueKey.BytesMax);
-        if (runs.EnterOnly(run) is not { } reader) return null;
+        if (HasTable(run)) return OpenCursor(LmdbHistory.TableOf(run));
+        if (_files.EnterOnly(run) is not { } reader) return null;
         (_runs ??= []).Add(reader);
         return reader.OpenCursor();
     }
@@ -49,15 +60,15 @@ internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reade
     /// <summary>True if the old values of a whole run are in the rows' file.</summary>
     public bool HasTable(uint run)
     {
-        var open = Moment.FindPresent(this).Run;
+        var (open, meta) = (Moment.FindPresent(this).Run, Meta);
 
         // Rows without a position are being built from a checkpoint, and their old values are not there yet.
-        var isBuilding = Meta.Position.Index == 0 && Count > 0;
-        return !isBuilding && run >= Math.Max(1, Meta.WholeSince) && run <= open && run >= LmdbHistory.OldestTable(open);
+        var isBuilding = meta.Position.Index == 0 && meta.Count > 0;
+        return !isBuilding && run >= Math.Max(1, meta.WholeSince) && run <= open && run >= LmdbHistory.OldestTable(open);
     }
 
     /// <summary>Reads a run for which <see cref="HasTable"/> is true.</summary>
-    public IRunReader OpenTable(uint run) => new LmdbRunReader(Reader, LmdbHistory.TableOf(environment, run), run);
+    public IRunReader OpenTable(uint run) => new LmdbRunReader(this, run);
 
     /// <summary>The rows as they were at the end of a moment. Takes over the snapshot.</summary>
     public HistoryView? AsOf(in Moment moment)
@@ -66,7 +77,7 @@ internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reade
         {
             // A run that leaves the rows' file is in a file of its own before. So the files are looked at after the snapshot was taken.
             var open = Moment.FindPresent(this).Run;
-            var found = runs.Enter(moment.Run);
+            var found = _files.Enter(moment.Run);
             var first = found.Count == 0 ? moment.Run : Math.Max(moment.Run, found[^1].Last + 1);
             for (var run = first; run <= open; run++)
             {
@@ -82,7 +93,14 @@ internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reade
         }
     }
 
-    public IRowCursor OpenCursor() => Reader.OpenCursor(environment.Table);
+    public IRowCursor OpenCursor() => OpenCursor(LmdbEnvironment.RowsTable);
+
+    public IRowCursor OpenCursor(int table)
+    {
+        IRowCursor cursor = Reader.OpenCursor(_environment.Tables[table], KeyBytesMaxOf(table));
+        if (_older is not null) cursor = _older.OpenCursor(table, cursor);
+        return _newer is null ? cursor : _newer.OpenCursor(table, cursor);
+    }
 
     public void Dispose()
     {
@@ -90,6 +108,10 @@ internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reade
         reader.CloseCursors();
         foreach (var run in _runs ?? []) run.Dispose();
         _reader = null;
-        environment.Leave(reader);
+        _environment.Leave(reader);
+        _older?.Buffer.Release();
+        _newer?.Buffer.Release();
     }
+
+    private static int KeyBytesMaxOf(int table) => table == LmdbEnvironment.RowsTable ? RowLimits.KeyBytesMax : OldValueKey.BytesMax;
 }

@@ -41,7 +41,7 @@ internal sealed class StandbyCopy(VolumeSite site, VolumeNews news, ILogger logg
             Volatile.Write(ref _caughtUpAt, site.Time.GetTimestamp());
 
             // A node that has just started, or that lags behind, knows of less than is committed.
-            if (_rows.Applied.Epoch >= news.Record.Epoch && news.Owner is not null) site.NoteCaughtUp();
+            if (_rows.Applied.Epoch >= news.Record.Epoch && news.Owner is not null) await site.NoteCaughtUpAsync();
         }
         catch (InvariantException wrong)
         {

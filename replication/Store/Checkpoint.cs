@@ -132,7 +132,6 @@ public sealed partial record Checkpoint(
         return StoreOutcome.Ok;
     }
 
-    // The thread that stages locks the file and must publish on the same thread. The next read may go on elsewhere.
     private static void AddOldValues(IRowStore rows, uint run, ReadOnlyMemory<byte> oldValues)
     {
         rows.StageRun(run, new RowBatchReader(oldValues.Span));

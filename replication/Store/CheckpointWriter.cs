@@ -11,7 +11,7 @@ namespace Gateway.Replication.Store;
 /// journal has are written too.
 /// </summary>
 /// <remarks>What is written must add up to the hash of the snapshot. Otherwise the rows are damaged, and nothing is recorded.</remarks>
-internal sealed class CheckpointWriter(IVolumeStore store, Func<IRowSnapshot> openRows, ISliceStorage slices, IJournal journal)
+internal sealed class CheckpointWriter(IVolumeStore store, IRowStore rowStore, ISliceStorage slices, IJournal journal)
 {
     /// <summary>Ok when the checkpoint is recorded and committed. Otherwise the manifest is null.</summary>
     public async Task<(StoreOutcome Outcome, Checkpoint? Manifest)> WriteAsync(CancellationToken cancellation)
@@ -33,7 +33,9 @@ internal sealed class CheckpointWriter(IVolumeStore store, Func<IRowSnapshot> op
 
         var forget = new ForgetCheckpoints();
         outcome = await store.ExecuteAsync(forget, CancellationToken.None);
-        if (outcome == StoreOutcome.Ok && forget.OldestKept > 0) journal.Trim(forget.OldestKept);
+
+        // After a crash, the rows on the disk must still find their next entry.
+        if (outcome == StoreOutcome.Ok && forget.OldestKept > 0 && await rowStore.FlushAsync()) journal.Trim(forget.OldestKept);
         return (outcome, record!.Manifest);
     }
 
@@ -54,7 +56,7 @@ internal sealed class CheckpointWriter(IVolumeStore store, Func<IRowSnapshot> op
     private async Task<(StoreOutcome Outcome, RecordCheckpoint? Record)> WriteSlicesAsync(
         List<SliceRef> written, CancellationToken cancellation)
     {
-        using var snapshot = openRows();
+        using var snapshot = rowStore.OpenSnapshot();
         using var rows = snapshot.OpenCursor();
         var (outcome, sum) = await WriteAsync(rows, written, cancellation);
         if (outcome != StoreOutcome.Ok) return (outcome, null);

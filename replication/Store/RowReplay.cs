@@ -38,6 +38,9 @@ internal sealed class RowReplay(IRowStore rows, int stateHashEvery)
             : new RowBatchReader(default);
         rows.Stage(changes, new AppliedPosition(entry.Index, entry.Epoch, entry.Chain));
         if (entry.Type == JournalEntryType.StateHash) Compare(StateHashRecord.Read(entry.Payload.Span));
+        // The next checkpoint trims the journal up to this one.
+        if (entry.Type == JournalEntryType.Checkpoint) _ = rows.FlushAsync();
+
         StateHashRecord? due = entry.Index % (ulong)stateHashEvery == 0 ? Remember(entry.Index) : null;
 
         _stagedBytes += entry.Payload.Length;

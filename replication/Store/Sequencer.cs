@@ -138,6 +138,8 @@ internal sealed class Sequencer
 
     private void Tick()
     {
+        // An idle snapshot would keep a flushed buffer in memory.
+        _context.ReleaseCommitted();
         Expire();
         if (_applier.Serving) Ticked();
     }

@@ -49,7 +49,7 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
         WriteVerifier = VerifierOf(Epoch);
         _room = new SemaphoreSlim(options.MutationsPendingMax);
         _inbox = new SequencerInbox(options.ReplayBytesMax, time);
-        _checkpoints = new CheckpointSchedule(options, new CheckpointWriter(this, OpenSnapshot, slices, journal), slices, logger);
+        _checkpoints = new CheckpointSchedule(options, new CheckpointWriter(this, rows, slices, journal), slices, logger);
         _checkpoints.Doubt(Math.Max(options.HashesAcceptedThrough, rows.UncheckedThrough));
         var sequencer = new Sequencer(_inbox, new Completions(_room), rows, journal, slices, options, time)
         {

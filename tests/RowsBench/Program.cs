@@ -3,7 +3,7 @@ using Gateway.RowsBench;
 
 // dotnet run -c Release --project tests/RowsBench -- WHAT
 //
-// rows [count] [nomap]      apply, get, scan of the LMDB rows, and what the last rows cost against the first
+// rows [count]              apply, get, scan of the LMDB rows, and what the last rows cost against the first
 // store [count]             mutations through the sequencer over a journal that commits a millisecond later
 // links [MiB]               slices over a link to a node, in clear and over TLS, by turns
 // slices [count]            what the rows of live slices cost
@@ -20,7 +20,7 @@ if (what == "coding") return CodingRates.Run((args.Length > 1 ? count : 256) << 
 var directory = Directory.CreateTempSubdirectory("rowsbench-").FullName;
 try
 {
-    if (what is "rows" or "all") RowRates.Run(directory, count, writeMap: !args.Contains("nomap"));
+    if (what is "rows" or "all") RowRates.Run(directory, count);
     if (what is "store" or "all") await StoreRates.RunAsync(directory, count);
     if (what is "links" or "all") await LinkRates.RunAsync(args.Length > 1 ? count : 2048);
     if (what is "slices" or "all") RowRates.RunSlices(directory, count);

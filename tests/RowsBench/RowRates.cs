@@ -13,10 +13,9 @@ internal static class RowRates
     private const int FilesPerDirectory = 1000;
     private const int FilesPerBatch = 200;
 
-    public static void Run(string directory, int files, bool writeMap)
+    public static void Run(string directory, int files)
     {
-        using var rows = LmdbRowStore.Open(
-            Path.Join(directory, $"rows{(writeMap ? "-map" : "")}"), new LmdbOptions { WriteMap = writeMap });
+        using var rows = LmdbRowStore.Open(Path.Join(directory, "rows"));
         Console.Out.WriteLine($"{files:N0} files, {RowsPerFile} rows each, {FilesPerBatch} files per transaction");
         var ends = new List<double>();
         var step = Math.Max(10_000, files / 10);

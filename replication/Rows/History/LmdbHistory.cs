@@ -1,3 +1,5 @@
+using Gateway.Replication.Rows.Buffers;
+
 namespace Gateway.Replication.Rows.History;
 
 /// <summary>
@@ -5,12 +7,11 @@ namespace Gateway.Replication.Rows.History;
 /// By then it is in a file of its own (<see cref="RunMover"/>).
 /// </summary>
 /// <remarks>Belongs to the writer of the rows.</remarks>
-internal sealed class LmdbHistory(LmdbEnvironment environment, RunMover mover)
+internal sealed class LmdbHistory(RowTransaction transaction, RunMover mover)
 {
     private readonly HistoryRule _rule = new();
     private readonly HistoryRule _markedRule = new();
     private OpenRun _markedRun;
-    private nint _cursor;
     private bool _hasChangedHistory;
 
     /// <summary>The first run whose old values were all kept here.</summary>
@@ -21,8 +22,7 @@ internal sealed class LmdbHistory(LmdbEnvironment environment, RunMover mover)
     /// <summary>True when the transaction has begun a run. It must be committed before another one begins.</summary>
     public bool HasFullRun { get; private set; }
 
-    public static uint TableOf(LmdbEnvironment environment, uint run) =>
-        environment.RunTables[(int)(run % (uint)environment.RunTables.Count)];
+    public static int TableOf(uint run) => 1 + (int)(run % LmdbEnvironment.RunTablesCount);
 
     /// <summary>The oldest run that may still have a table.</summary>
     public static uint OldestTable(uint openRun) =>
@@ -52,10 +52,10 @@ internal sealed class LmdbHistory(LmdbEnvironment environment, RunMover mover)
     /// <summary>
     /// Keeps the old value of a row, unless the row has changed before in this moment. An empty value: the row did not exist.
     /// </summary>
-    public void Keep(nint transaction, ReadOnlySpan<byte> row, ReadOnlySpan<byte> old)
+    public void Keep(ReadOnlySpan<byte> row, ReadOnlySpan<byte> old)
     {
         Span<byte> buffer = stackalloc byte[OldValueKey.BytesMax];
-        Put(transaction, buffer[..OldValueKey.Write(row, _rule.Moment, buffer)], old);
+        Stage(buffer[..OldValueKey.Write(row, _rule.Moment, buffer)], old);
     }
 
     /// <summary>To be called before <see cref="Stage"/>, and also if the run has no old value yet.</summary>
@@ -65,14 +65,20 @@ internal sealed class LmdbHistory(LmdbEnvironment environment, RunMover mover)
     }
 
     /// <inheritdoc cref="IRowStore.StageRun"/>
-    public void Stage(nint transaction, ReadOnlySpan<byte> key, ReadOnlySpan<byte> old) => Put(transaction, key, old);
+    public void Stage(ReadOnlySpan<byte> key, ReadOnlySpan<byte> old)
+    {
+        var table = TableOf(OpenRun.Number);
+        if (transaction.TryGet(table, key, out _)) return;
+        transaction.Put(table, key, old);
+        OpenRun = OpenRun with { Bytes = OpenRun.Bytes + key.Length + old.Length };
+    }
 
     /// <summary>To be called with each row that is put.</summary>
-    public void Follow(nint transaction, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    public void Follow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         _rule.Follow(key, value);
         _hasChangedHistory |= key.SequenceEqual(HistoryRow.Key);
-        if (_rule.Run != OpenRun.Number) BeginRun(transaction);
+        if (_rule.Run != OpenRun.Number) BeginRun();
     }
 
     /// <summary>To be called with each row that is deleted.</summary>
@@ -96,13 +102,6 @@ internal sealed class LmdbHistory(LmdbEnvironment environment, RunMover mover)
         (OpenRun, HasFullRun) = (_markedRun, false);
     }
 
-    /// <summary>To be called before the transaction ends.</summary>
-    public void End()
-    {
-        if (_cursor != 0) Lmdb.CloseCursor(_cursor);
-        _cursor = 0;
-    }
-
     /// <summary>To be called when the transaction is committed.</summary>
     public void Committed()
     {
@@ -111,32 +110,19 @@ internal sealed class LmdbHistory(LmdbEnvironment environment, RunMover mover)
     }
 
     /// <summary>Drops everything that is in the rows' file.</summary>
-    public void Clear(nint transaction)
+    public void Clear()
     {
-        End();
-        foreach (var table in environment.RunTables) Lmdb.Check(Lmdb.Drop(transaction, table, 0), "drop");
+        for (var run = 0u; run < LmdbEnvironment.RunTablesCount; run++) transaction.Clear(TableOf(run));
         _rule.Reset();
         (OpenRun, WholeSince, HasFullRun) = (default, 0, false);
     }
 
-    private void Put(nint transaction, ReadOnlySpan<byte> key, ReadOnlySpan<byte> old)
+    private void BeginRun()
     {
-        if (_cursor == 0)
-            Lmdb.Check(Lmdb.OpenCursor(transaction, TableOf(environment, OpenRun.Number), out _cursor), "cursor_open");
-
-        var result = LmdbValue.Put(_cursor, key, old, Lmdb.PutNew);
-        if (result == Lmdb.KeyExists) return;
-        Lmdb.Check(result, "cursor_put");
-        OpenRun = OpenRun with { Bytes = OpenRun.Bytes + key.Length + old.Length };
-    }
-
-    private void BeginRun(nint transaction)
-    {
-        End();
+        const uint tables = LmdbEnvironment.RunTablesCount;
         var run = _rule.Run;
-        var tables = (uint)environment.RunTables.Count;
         if (run >= tables && run - tables >= Math.Max(1, WholeSince)) mover.WaitFor(run - tables);
-        Lmdb.Check(Lmdb.Drop(transaction, TableOf(environment, run), 0), "drop");
+        transaction.Clear(TableOf(run));
         (OpenRun, HasFullRun) = (new OpenRun(run, 0), true);
     }
 }

@@ -1,6 +1,8 @@
+using Gateway.Replication.Disks;
+
 namespace Gateway.Replication.Rows.History;
 
-/// <summary>Writes a <see cref="RunFile"/>. The file gets its name when it is whole.</summary>
+/// <summary>Writes a <see cref="RunFile"/>. The file gets its name when it is whole and on the disk.</summary>
 internal sealed class RunFileWriter : IDisposable
 {
     /// <summary>Address space. It costs neither memory nor disk.</summary>
@@ -29,7 +31,7 @@ internal sealed class RunFileWriter : IDisposable
         try
         {
             Lmdb.Check(Lmdb.SetMapSize(_environment, unchecked((nuint)MapBytes)), "env_set_mapsize");
-            LmdbFile.Open(_environment, _path, Lmdb.OneFile | Lmdb.NoSync | Lmdb.NoLock | Lmdb.NoThreadLocal | Lmdb.NoMemoryInit);
+            LmdbFile.Open(_environment, _path, Lmdb.OneFile | Lmdb.NoLock | Lmdb.NoThreadLocal | Lmdb.NoMemoryInit);
             Begin();
         }
         catch
@@ -61,6 +63,7 @@ internal sealed class RunFileWriter : IDisposable
         _environment = 0;
         var path = Path.Join(_files.DirectoryPath, RunFile.NameOf(first, last, _lastMoment));
         File.Move(_path, path, overwrite: true);
+        LinuxDisk.Sync(_files.DirectoryPath);
         return RunFile.Open(path, _files.Damage)!;
     }
 

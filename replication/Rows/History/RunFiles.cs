@@ -4,10 +4,6 @@ using Gateway.Replication.Disks;
 namespace Gateway.Replication.Rows.History;
 
 /// <summary>The files with the full runs of a volume, in ascending order. Any thread.</summary>
-/// <remarks>
-/// Files are not synced while they are in use, as that would hold up the journals on the same disk. After a crash of the machine they are
-/// set aside with the rows, and loaded from the nodes.
-/// </remarks>
 internal sealed class RunFiles : IDisposable
 {
     private readonly Lock _gate = new();
@@ -103,20 +99,6 @@ internal sealed class RunFiles : IDisposable
         }
 
         foreach (var file in former) file.Drop();
-    }
-
-    /// <summary>Brings all files onto the disk.</summary>
-    /// <exception cref="DiskException">The disk is full or has failed.</exception>
-    public void Sync()
-    {
-        using var disk = new LinuxDisk(DirectoryPath);
-        foreach (var file in _files)
-        {
-            using var synced = disk.Open(Path.GetFileName(file.Path));
-            synced.Sync();
-        }
-
-        disk.SyncDirectory();
     }
 
     public void Dispose()

@@ -61,6 +61,8 @@ internal sealed class RunMover : IDisposable
             while (_isWorking) Monitor.Wait(_gate);
             _files.Replace(_files.All, null);
         }
+
+        LinuxDisk.Sync(_files.DirectoryPath);
     }
 
     public void Dispose()

@@ -6,14 +6,13 @@ using Gateway.Replication.Rows;
 namespace Gateway.Replication.Tests.Rows;
 
 /// <summary>Rows on disks without room: a change fails, the process lives, and it goes on when there is room again.</summary>
-/// <remarks>Where it does not hold, the kernel ends the test's process by SIGBUS.</remarks>
 [TestFixture("tmpfs", 48)]
 [TestFixture("ext4", 64)]
 [TestFixture("xfs", 320)]
 [TestFixture("btrfs", 128)]
 public sealed class LmdbFullDiskTests(string type, int mebibytes)
 {
-    private readonly LmdbOptions _options = new() { BootId = "boot-1" };
+    private readonly LmdbOptions _options = new() { BootId = "boot-1", BufferBytes = 2 << 20 };
     private readonly RowBatchWriter _writer = new();
     private SmallFileSystem _disk = null!;
 
@@ -26,7 +25,7 @@ public sealed class LmdbFullDiskTests(string type, int mebibytes)
     public void Unmount() => _disk?.Dispose();
 
     [Test]
-    public void A_change_without_room_fails_and_what_was_published_stays()
+    public void A_change_without_room_fails_and_what_was_flushed_stays()
     {
         var (last, hash) = (default(AppliedPosition), 0UL);
         using (var rows = LmdbRowStore.Open(Rows, _options))
@@ -40,7 +39,7 @@ public sealed class LmdbFullDiskTests(string type, int mebibytes)
                 {
                     for (; round < 2000; round++)
                     {
-                        (last, hash) = (rows.Applied, rows.SetHash);
+                        if (rows.FlushAsync().Result) (last, hash) = (rows.Applied, rows.SetHash);
                         Change(rows, round, newEvery: 1);
                     }
                 },
@@ -62,8 +61,25 @@ public sealed class LmdbFullDiskTests(string type, int mebibytes)
         for (var round = 0UL; round < 5; round++) Change(rows, round);
         _disk.Fill();
         for (var round = 5UL; round < 8; round++) Change(rows, round);
+        Assert.That(rows.FlushAsync, Is.True);
         using var snapshot = rows.OpenSnapshot();
         Assert.That(snapshot.Count, Is.EqualTo(400 + 7 * 40));
+    }
+
+    [Test]
+    public async Task A_flush_without_room_is_repeated_and_the_rows_are_served_meanwhile()
+    {
+        using var rows = LmdbRowStore.Open(Rows, _options);
+        _disk.Fill();
+        var round = 0UL;
+        for (; round < 200 && await rows.FlushAsync(); round++) Change(rows, round, newEvery: 1);
+        Change(rows, round++, newEvery: 1);
+        Assert.That(await rows.FlushAsync(), Is.False);
+
+        _disk.MakeRoom();
+        await Owner.TestCluster.UntilAsync(rows.FlushAsync, "the file system has freed the space");
+        using var snapshot = rows.OpenSnapshot();
+        Assert.That(RowSum.Read(snapshot, default), Is.EqualTo(new RowSum(400 * (long)round, rows.SetHash)));
     }
 
     [Test]
@@ -130,15 +146,15 @@ public sealed class LmdbFullDiskTests(string type, int mebibytes)
 
         Assert.That(BeginRebuild, Throws.InstanceOf<DiskException>());
         _disk.MakeRoom();
-        Assert.That(new FormerRows(Rows, _options).TryRead((former, _) => RowSum.Read(former, default).Count == 30 * 400));
+        Assert.That(new FormerRows(Rows, _options).TryRead((former, _) => RowSum.Read(former, default).Count == 45 * 400));
     }
 
     [Test]
-    public void Former_rows_make_room_for_the_first_step_of_a_rebuild()
+    public void Former_rows_make_room_for_a_rebuild()
     {
         SetRowsAside();
 
-        // Enough to open the rows, and too little to clear them.
+        // Enough to open the rows, and too little to build them.
         var spare = Path.Join(_disk.Path, "spare");
         File.WriteAllBytes(spare, new byte[2 << 20]);
         _disk.Fill();
@@ -147,12 +163,11 @@ public sealed class LmdbFullDiskTests(string type, int mebibytes)
         Assert.That(Directory.Exists(Path.Join(Rows, "former")), Is.False);
     }
 
-    // As after a crash of the machine.
     private void SetRowsAside()
     {
         using (var rows = LmdbRowStore.Open(Rows, _options))
         {
-            for (var round = 0UL; round < 30; round++) Change(rows, round, newEvery: 1);
+            for (var round = 0UL; round < 45; round++) Change(rows, round, newEvery: 1);
         }
 
         LmdbMark.WriteOpen(Rows, "boot-0");
@@ -163,7 +178,7 @@ public sealed class LmdbFullDiskTests(string type, int mebibytes)
     {
         using var rows = LmdbRowStore.Open(Rows, _options);
         rows.Clear();
-        for (var round = 0UL; round < 30; round++) Change(rows, round, newEvery: 1);
+        for (var round = 0UL; round < 45; round++) Change(rows, round, newEvery: 1);
     }
 
     // The same keys each time, so that pages are freed and written again, and a few that are new.

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Rows;
@@ -6,18 +5,18 @@ using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Tests.Rows;
 
-[TestFixture(true)]
-[TestFixture(false)]
-public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
+// With small buffers the rows are spread over both of them and the file.
+[TestFixture(100)]
+[TestFixture(100_000)]
+public sealed class LmdbRowStoreTests(int bufferRows) : RowStoreConformance
 {
-    private LmdbOptions Options { get; } = new() { MapBytes = 32 << 20, BootId = "boot-1", WriteMap = writeMap };
-
+    private LmdbOptions Options { get; } = new() { MapBytes = 32 << 20, BootId = "boot-1", BufferRows = bufferRows };
 
     private readonly List<string> _directories = [];
     private string _directory = "";
 
     [Test]
-    public void What_was_published_survives_the_process_and_what_was_staged_does_not()
+    public void What_was_flushed_survives_the_process_and_what_was_staged_does_not()
     {
         Apply(7, ("a", "1"), ("b", "2"));
         var writer = new RowBatchWriter();
@@ -46,11 +45,13 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
     }
 
     [Test]
-    public void A_crash_of_the_machine_discards_the_rows()
+    public void Rows_that_an_earlier_version_left_open_count_only_during_that_boot([Values("boot-1", "boot-0")] string boot)
     {
         Apply(7, ("a", "1"));
-        using var copy = LmdbRowStore.Open(CopyAsAfterKill(), Options with { BootId = "boot-2" });
-        Assert.That((copy.Applied, copy.Count), Is.EqualTo((default(AppliedPosition), 0L)));
+        var directory = CopyAsAfterKill();
+        LmdbMark.WriteOpen(directory, boot);
+        using var copy = LmdbRowStore.Open(directory, Options);
+        Assert.That(copy.Count, Is.EqualTo(boot == Options.BootId ? 1 : 0));
     }
 
     [Test]
@@ -76,9 +77,9 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
         PutMoment(writer, new Moment(5, 1, 0, 4));
         Store.Apply(new RowBatchReader(writer.Written), new AppliedPosition(7, 1, 1));
         Store.AddRun(3, []);
-        var (killed, crashed) = (CopyAsAfterKill(), CopyAsAfterKill());
+        var (killed, copied) = (CopyAsAfterKill(), Copy(_directory));
         using (var rows = LmdbRowStore.Open(killed, Options)) Assert.That(rows.HasRun(3));
-        using (var rows = LmdbRowStore.Open(crashed, Options with { BootId = "boot-2" })) Assert.That(rows.HasRun(3), Is.False);
+        using (var rows = LmdbRowStore.Open(copied, Options)) Assert.That(rows.HasRun(3), Is.False);
 
         Store.Dispose();
         using var next = LmdbRowStore.Open(_directory, Options with { BootId = "boot-2" });
@@ -177,6 +178,7 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
         using (var rows = LmdbRowStore.Open(directory, Options))
         {
             Fill(rows, 16_000);
+            Assert.That(rows.FlushAsync, Is.True);
             Fill(rows, 15_800, deletes: true);
             hash = rows.SetHash;
         }
@@ -243,28 +245,9 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
         Assert.That(() => LmdbRowStore.Open(_directory, Options), Throws.InstanceOf<IOException>());
 
     [Test]
-    public void A_full_disk_fails_the_change_and_keeps_what_was_published()
-    {
-        var directory = NewDirectory();
-        if (Run("mount", "-t", "tmpfs", "-o", "size=24m", "none", directory) != 0)
-            Assert.Ignore("Only root can mount a small file system.");
-        try
-        {
-            var (index, hash) = FillUp(directory);
-            Assert.That(index, Is.GreaterThan(100));
-            using var again = LmdbRowStore.Open(directory, Options with { MapBytes = 1 << 30 });
-            Assert.That((again.Applied.Index, again.SetHash), Is.EqualTo((index, hash)));
-        }
-        finally
-        {
-            Run("umount", "--lazy", directory);
-        }
-    }
-
-    [Test]
     public void The_map_grows_under_readers()
     {
-        using var small = LmdbRowStore.Open(NewDirectory(), Options with { MapBytes = 1 << 20 });
+        using var small = LmdbRowStore.Open(NewDirectory(), Options with { MapBytes = 1 << 20, BufferRows = 1000 });
         var writer = new RowBatchWriter();
         var value = new byte[1000];
         var stop = 0;
@@ -298,7 +281,7 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
     [Test]
     public async Task A_reader_does_not_wait_for_a_map_that_waits_for_another_reader()
     {
-        using var small = LmdbRowStore.Open(NewDirectory(), Options with { MapBytes = 4 << 20 });
+        using var small = LmdbRowStore.Open(NewDirectory(), Options with { MapBytes = 2 << 20, BufferRows = 100 });
         var pinning = small.OpenSnapshot();
         var writing = Task.Factory.StartNew(() => Fill(small, 4000), TaskCreationOptions.LongRunning);
         await Owner.TestCluster.UntilAsync(() => Walk(small) > 0 && small.IsWaitingForReaders, "the map is too small");
@@ -312,7 +295,7 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
     [Test]
     public void The_map_has_a_terabyte_and_the_file_does_not()
     {
-        if (LmdbMap.Choose(null) < LmdbMap.BytesMax) Assert.Ignore("This machine has too few addresses.");
+        if (LmdbMap.Choose() < LmdbMap.BytesMax) Assert.Ignore("This machine has too few addresses.");
         var directory = NewDirectory();
         using var rows = LmdbRowStore.Open(directory, Options with { MapBytes = 0 });
         Fill(rows, 200);
@@ -320,7 +303,7 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
         var range = File.ReadLines("/proc/self/maps").Single(line => line.EndsWith(Path.Join(directory, "data.mdb"), StringComparison.Ordinal))
             .Split(' ')[0].Split('-').Select(address => Convert.ToInt64(address, 16)).ToArray();
         Assert.That(range[1] - range[0], Is.EqualTo(1L << 40));
-        Assert.That(new FileInfo(Path.Join(directory, "data.mdb")).Length, Is.LessThanOrEqualTo(16L << 30));
+        Assert.That(new FileInfo(Path.Join(directory, "data.mdb")).Length, Is.LessThan(1 << 20));
     }
 
     private protected override IRowStore Create() => LmdbRowStore.Open(_directory = NewDirectory(), Options);
@@ -337,40 +320,11 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
         _directories.Clear();
     }
 
-    private (ulong Index, ulong Hash) FillUp(string directory)
-    {
-        using var rows = LmdbRowStore.Open(directory, Options with { MapBytes = 1 << 30 });
-        var writer = new RowBatchWriter();
-        var (index, hash) = (0UL, 0UL);
-        try
-        {
-            for (; index < 1000; hash = rows.SetHash, index++)
-            {
-                writer.Clear();
-                for (byte k = 0; k < 20; k++) writer.Put([(byte)(index / 256), (byte)(index % 256), k], new byte[3000]);
-                rows.Apply(new RowBatchReader(writer.Written), new AppliedPosition(index + 1, 1, 1));
-            }
-        }
-        catch (Exception full) when (full is DiskException { Fault: DiskFault.Full } or LmdbException { IsFull: true })
-        {
-            return (index, hash);
-        }
-
-        throw new AssertionException("A disk of 24 MiB took 60 MB.");
-    }
-
-    private static int Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true });
-        process!.WaitForExit();
-        return process.ExitCode;
-    }
-
     // What the page cache holds is what a process that was killed leaves behind.
     private string CopyAsAfterKill()
     {
         var directory = Copy(_directory);
-        LmdbMark.WriteOpen(directory, Options.BootId);
+        LmdbMark.WriteOpen(directory);
         return directory;
     }
 
@@ -423,6 +377,7 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
 
     private string Copy(string from)
     {
+        Store.FlushAsync().Wait();
         var directory = NewDirectory();
         Directory.CreateDirectory(Path.Join(directory, "runs"));
         foreach (var path in new[] { "data.mdb", "mark" }.Concat(Directory.GetFiles(Path.Join(from, "runs"), "*.run").Select(RunOf)))

@@ -105,7 +105,7 @@ public sealed class RowDamageTests : IDisposable
     }
 
     [Test]
-    public void Rows_stay_through_any_number_of_failed_rebuilds([Values] bool isCrash)
+    public async Task Rows_stay_through_any_number_of_failed_rebuilds([Values] bool isCrash)
     {
         using (var rows = Open())
         {
@@ -126,7 +126,7 @@ public sealed class RowDamageTests : IDisposable
         Assert.That(last.TryRestoreFormer(position => position.Index > 1), Is.False);
         Assert.That(last.TryRestoreFormer(_ => true));
         Assert.That((last.Count, last.Applied.Index, last.UncheckedThrough), Is.EqualTo(((long)RowsCount, 1UL, 1UL)));
-        last.DropFormer();
+        await last.DropFormerAsync();
         Assert.That(Directory.Exists(Path.Join(_directory, "former")), Is.False);
     }
 
@@ -174,21 +174,21 @@ public sealed class RowDamageTests : IDisposable
         DamagedRows.Replace(FilePath, [29, 0, 0, 0, 0, 0, 7, 0, .. Key(1000)], [29, 0, 0, 0x40]);
 
         var damage = new LmdbDamage(_directory) { HasChecksums = false };
-        using var environment = new LmdbEnvironment(_directory, Options with { WriteMap = false }, damage);
+        using var environment = new LmdbEnvironment(_directory, Options, damage);
         using var runs = new RunFiles(Path.Join(_directory, "runs"), damage);
         using var snapshot = new LmdbSnapshot(environment, environment.Enter(), runs);
         Assert.That(() => snapshot.TryGet(Key(1000), out _), Throws.TypeOf<LmdbException>().With.Property("IsDamage").True);
     }
 
     [Test]
-    public void A_snapshot_outlives_the_file_that_is_set_aside()
+    public async Task A_snapshot_outlives_the_file_that_is_set_aside()
     {
         using var rows = Open();
         Fill(rows);
         using (var before = rows.OpenSnapshot())
         {
             rows.Clear();
-            rows.DropFormer();
+            await rows.DropFormerAsync();
             Assert.That(RowSum.Read(before, default).Count, Is.EqualTo(RowsCount));
         }
 
@@ -214,6 +214,7 @@ public sealed class RowDamageTests : IDisposable
         var writer = new RowBatchWriter();
         for (var row = 0; row < RowsCount; row++) writer.Put(Key(row), Encoding.ASCII.GetBytes($"pay {row:d4} and nothing else"));
         rows.Apply(new RowBatchReader(writer.Written), new AppliedPosition(1, 1, 1));
+        Assert.That(rows.FlushAsync, Is.True);
     }
 
     private static void Put(LmdbRowStore rows, byte[] key, ReadOnlySpan<byte> value)

@@ -19,13 +19,23 @@ internal sealed class SmallFileSystem : IDisposable
             return;
         }
 
-        var image = System.IO.Path.Join(_root, "image");
-        using (var file = File.Create(image)) file.SetLength((long)mebibytes << 20);
-        Need($"mkfs.{type}", [.. options, image]);
-        Need("mount", "-o", "loop", image, Path);
+        using (var file = File.Create(Image)) file.SetLength((long)mebibytes << 20);
+        Need($"mkfs.{type}", [.. options, Image]);
+        Need("mount", "-o", "loop", Image, Path);
     }
 
     public string Path => System.IO.Path.Join(_root, "mounted");
+
+    private string Image => System.IO.Path.Join(_root, "image");
+
+    /// <summary>From now on nothing reaches the disk, not even the log of the file system. For ext4 and XFS.</summary>
+    public void CutPower() => Assert.That(Run("xfs_io", "-x", "-c", "shutdown", Path), Is.Zero);
+
+    public void Remount()
+    {
+        Assert.That(() => Run("umount", Path), Is.Zero.After(60_000, 100), "A child of another test may have inherited a file.");
+        Assert.That(Run("mount", "-o", "loop", Image, Path), Is.Zero);
+    }
 
     /// <summary>Takes all room: nearly all at once, the rest by writing until nothing fits any more.</summary>
     public void Fill(string name = "filler")

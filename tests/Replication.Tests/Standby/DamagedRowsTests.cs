@@ -32,11 +32,13 @@ public sealed class DamagedRowsTests : IAsyncDisposable
     [Test]
     public async Task A_rotten_row_reaches_no_checkpoint_and_is_rebuilt([Values("checkpoint", "verify")] string finder)
     {
-        var owned = await ServeAsync();
-        await TestCluster.PutAsync(owned.Store, "order", Order);
+        var host = await _cluster.OpenAsync();
+        await TestCluster.PutAsync(host.Store, "order", Order);
 
         // No search of the background work reads the rows between these.
-        foreach (var neighbour in new[] { "a", "z" }) await TestCluster.PutAsync(owned.Store, neighbour, [1]);
+        foreach (var neighbour in new[] { "a", "z" }) await TestCluster.PutAsync(host.Store, neighbour, [1]);
+        await host.StopAsync();
+        var owned = await ServeAsync();
         DamagedRows.Replace(FilePath, Order, "pay 9000"u8);
 
         if (finder == "checkpoint") Assert.That(await owned.CheckpointAsync(), Is.False);
@@ -143,8 +145,6 @@ public sealed class DamagedRowsTests : IAsyncDisposable
     {
         using var environment = new LmdbEnvironment(_cluster.RowsDirectory, new LmdbOptions(), new LmdbDamage(_cluster.RowsDirectory));
         var meta = change(environment.ReadMeta());
-        var transaction = environment.BeginWrite();
-        meta.Write(transaction, environment.Table);
-        Lmdb.Check(Lmdb.Commit(transaction), "txn_commit");
+        environment.Write(transaction => meta.Write(transaction, environment.Table));
     }
 }

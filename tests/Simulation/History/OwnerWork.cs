@@ -47,7 +47,7 @@ internal sealed class OwnerWork(
     {
         if (_isWriting) return;
         _isWriting = true;
-        Completed.Check(new CheckpointWriter(owner, owner.OpenSnapshot, slices, journal).WriteAsync(default));
+        Completed.Check(new CheckpointWriter(owner, owner.Rows, slices, journal).WriteAsync(default));
         _isWriting = false;
     }
 

@@ -1,0 +1,59 @@
+namespace Gateway.Replication.Rows.Buffers;
+
+/// <summary>Writes a buffer into one transaction of the file.</summary>
+internal sealed class BufferFlush(LmdbEnvironment environment, BufferVersion version)
+{
+    /// <summary>
+    /// LMDB splits a page in the middle, so ascending keys leave it half empty. Therefore so many of every <see cref="Period"/> rows are
+    /// put in a second pass, which fills those pages.
+    /// </summary>
+    private const int Deferred = 5;
+    private const int Period = 11;
+
+    private BufferTrees Trees => version.Buffer.Trees;
+
+    public void Write(nint transaction)
+    {
+        // The rows come last, because their table lists the others.
+        for (var table = environment.Tables.Count - 1; table >= 0; table--)
+        {
+            if (version[table] != default) Write(transaction, environment.Tables[table], version[table]);
+        }
+
+        version.Meta.Write(transaction, environment.Table);
+    }
+
+    private void Write(nint transaction, uint table, TableChanges changes)
+    {
+        if (changes.IsCleared) environment.Damage.CheckRead(Lmdb.Drop(transaction, table, 0), "drop");
+        Lmdb.Check(Lmdb.OpenCursor(transaction, table, out var cursor), "cursor_open");
+        try
+        {
+            foreach (var gap in Trees.List(changes.Gaps)) Delete(cursor, Trees.ValueOf(gap), Trees.KeyOf(gap));
+            Put(cursor, changes.Puts, isSecondPass: false);
+            Put(cursor, changes.Puts, isSecondPass: true);
+        }
+        finally
+        {
+            Lmdb.CloseCursor(cursor);
+        }
+    }
+
+    private void Delete(nint cursor, ReadOnlySpan<byte> first, ReadOnlySpan<byte> end)
+    {
+        var moves = new LmdbMoves(cursor, RowLimits.KeyBytesMax, environment.Damage);
+        var more = moves.TrySeek(first, out var key, out _);
+        for (; more && key.Span.SequenceCompareTo(end) < 0; more = moves.TryMove(Lmdb.CursorMove.Next, out key, out _))
+            environment.Damage.CheckRead(Lmdb.DeleteAtCursor(cursor, 0), "cursor_del");
+    }
+
+    private void Put(nint cursor, int root, bool isSecondPass)
+    {
+        foreach (var (at, node) in Trees.List(root).Index())
+        {
+            var isDeferred = at * Deferred % Period < Deferred;
+            if (isDeferred == isSecondPass)
+                environment.Damage.CheckRead(LmdbValue.Put(cursor, Trees.KeyOf(node), Trees.ValueOf(node), 0), "cursor_put");
+        }
+    }
+}
