@@ -83,6 +83,9 @@ public sealed record ReplicationOptions
     /// </remarks>
     public Func<bool> ReadsByMajority { get; init; } = () => false;
 
+    /// <summary>Asked before each checkpoint that could be a delta. False while a gateway may run that cannot read one.</summary>
+    public Func<CancellationToken, Task<bool>> AllowDeltasAsync { get; init; } = _ => Task.FromResult(false);
+
     /// <summary>
     /// Limit for the bytes of slices that are on their way to one node. Slices beyond it become owed slices of this node.
     /// </summary>

@@ -27,6 +27,8 @@ public sealed class RowBatchWriter
 
     public ReadOnlySpan<byte> Written => _buffer.WrittenSpan;
 
+    internal ReadOnlyMemory<byte> WrittenMemory => _buffer.WrittenMemory;
+
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         CheckKey(key);

@@ -3,85 +3,63 @@ using Gateway.Replication.Checksums;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store.History;
+using Gateway.Replication.Store.Layers;
 
 namespace Gateway.Replication.Store;
 
 // The manifest is the payload of the Checkpoint entry, and the value of its system row:
 //
 //   version (1) | position: index, epoch, chain (24) | rows (8) | set hash (8) | journal bytes (8) | bytes (8)
-//   | slice count (4) | slices (24 each) [| open run (4) | slice count (4) | slices (24 each)] | CRC-32C of all before (4)
+//   | layers [| open run (4) | slices] | CRC-32C of all before (4)
 //
-// Version 2 has the old values of the run that was being written. Version 1 is written while the volume has no history.
+// Slices are a count (4) and 24 bytes for each. Without deltas, the layers are the slices of the base, and the version is 1, or 2 with the
+// old values of the run that was being written. Version 3 has deltas, and the run if there is one. Its layers are:
+//
+//   index of the base (8) | count (1) | for each: level (1) | changes (8) | slices
 public sealed partial record Checkpoint
 {
     private const byte Version = 1;
     private const byte VersionWithRun = 2;
-    private const int RunHeadBytes = 8;
-    private const int HeadBytes = 1 + 24 + 8 + 8 + 8 + 8 + 4;
+    private const byte VersionWithDeltas = 3;
     private const int CrcBytes = 4;
-
-    /// <summary>The manifest has to fit into one row: about 170 GiB of rows.</summary>
-    internal const int SlicesMax = (RowLimits.ValueBytesMax - HeadBytes - CrcBytes - RunHeadBytes) / SliceRef.Bytes - RunSlicesMax;
 
     /// <summary>A run has 4 MiB, and what changed in its last second.</summary>
     internal const int RunSlicesMax = 256;
 
     public byte[] ToPayload()
     {
-        var runBytes = OpenRun is { } run ? RunHeadBytes + run.Slices.Count * SliceRef.Bytes : 0;
-        var payload = new byte[HeadBytes + Slices.Count * SliceRef.Bytes + runBytes + CrcBytes];
-        payload[0] = OpenRun is null ? Version : VersionWithRun;
-        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(1), Position.Index);
-        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(9), Position.Epoch);
-        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(17), Position.Chain);
-        BinaryPrimitives.WriteInt64LittleEndian(payload.AsSpan(25), Count);
-        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(33), SetHash);
-        BinaryPrimitives.WriteInt64LittleEndian(payload.AsSpan(41), JournalBytes);
-        BinaryPrimitives.WriteInt64LittleEndian(payload.AsSpan(49), Bytes);
-        var at = Write(Slices, payload, HeadBytes - sizeof(int));
+        using var payload = new MemoryStream();
+        using var writer = new BinaryWriter(payload);
+        writer.Write(Layers.Count > 1 ? VersionWithDeltas : OpenRun is null ? Version : VersionWithRun);
+        ulong[] head = [Position.Index, Position.Epoch, Position.Chain, (ulong)Count, SetHash, (ulong)JournalBytes, (ulong)Bytes];
+        foreach (var field in head) writer.Write(field);
+        if (Layers is [var only]) Write(only.Slices, writer);
+        else WriteLayers(writer);
         if (OpenRun is { } open)
         {
-            BinaryPrimitives.WriteUInt32LittleEndian(payload.AsSpan(at), open.Number);
-            at = Write(open.Slices, payload, at + sizeof(uint));
+            writer.Write(open.Number);
+            Write(open.Slices, writer);
         }
 
-        BinaryPrimitives.WriteUInt32LittleEndian(payload.AsSpan(at), Crc32C.Compute(payload.AsSpan(0, at)));
-        return payload;
+        writer.Write(Crc32C.Compute(payload.GetBuffer().AsSpan(0, (int)payload.Length)));
+        return payload.ToArray();
     }
 
     /// <summary>Null when the bytes are not an intact manifest of a known version.</summary>
     public static Checkpoint? Read(ReadOnlySpan<byte> payload)
     {
-        if (payload.Length < HeadBytes + CrcBytes || payload[0] is not (Version or VersionWithRun)) return null;
+        if (payload.Length <= CrcBytes || payload[0] is < Version or > VersionWithDeltas) return null;
         var body = payload[..^CrcBytes];
         if (BinaryPrimitives.ReadUInt32LittleEndian(payload[body.Length..]) != Crc32C.Compute(body)) return null;
-
-        var rest = body[(HeadBytes - sizeof(int))..];
-        if (!TryRead(ref rest, out var slices)) return null;
-        SlicedRun? run = null;
-        if (payload[0] == VersionWithRun)
+        using var reader = new BinaryReader(new MemoryStream(body.ToArray()));
+        try
         {
-            if (rest.Length < RunHeadBytes) return null;
-            var number = BinaryPrimitives.ReadUInt32LittleEndian(rest);
-            rest = rest[sizeof(uint)..];
-            if (!TryRead(ref rest, out var old)) return null;
-            run = new SlicedRun(number, old);
+            return Read(reader) is { Layers.Count: > 0 } manifest && BytesLeft(reader) == 0 ? manifest : null;
         }
-
-        if (!rest.IsEmpty) return null;
-        return new Checkpoint(
-            new AppliedPosition(
-                BinaryPrimitives.ReadUInt64LittleEndian(payload[1..]),
-                BinaryPrimitives.ReadUInt64LittleEndian(payload[9..]),
-                BinaryPrimitives.ReadUInt64LittleEndian(payload[17..])),
-            BinaryPrimitives.ReadInt64LittleEndian(payload[25..]),
-            BinaryPrimitives.ReadUInt64LittleEndian(payload[33..]),
-            BinaryPrimitives.ReadInt64LittleEndian(payload[41..]),
-            BinaryPrimitives.ReadInt64LittleEndian(payload[49..]),
-            slices)
+        catch (EndOfStreamException)
         {
-            OpenRun = run,
-        };
+            return null;
+        }
     }
 
     /// <summary>The manifests kept as rows, oldest first.</summary>
@@ -100,24 +78,59 @@ public sealed partial record Checkpoint
         return manifests;
     }
 
-    // A count and the slices. Returns where they end.
-    private static int Write(IReadOnlyList<SliceRef> slices, byte[] payload, int at)
+    private static long BytesLeft(BinaryReader reader) => reader.BaseStream.Length - reader.BaseStream.Position;
+
+    private static Checkpoint Read(BinaryReader reader)
     {
-        BinaryPrimitives.WriteInt32LittleEndian(payload.AsSpan(at), slices.Count);
-        at += sizeof(int);
-        for (var i = 0; i < slices.Count; i++) slices[i].Write(payload.AsSpan(at + i * SliceRef.Bytes));
-        return at + slices.Count * SliceRef.Bytes;
+        var version = reader.ReadByte();
+        var position = new AppliedPosition(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64());
+        var (count, hash, journalBytes, _) = (reader.ReadInt64(), reader.ReadUInt64(), reader.ReadInt64(), reader.ReadInt64());
+        var hasDeltas = version == VersionWithDeltas;
+        var baseIndex = hasDeltas ? reader.ReadUInt64() : position.Index;
+        var layers = new CheckpointLayer[hasDeltas ? reader.ReadByte() : 1];
+        for (var at = 0; at < layers.Length; at++)
+        {
+            var (level, changes) = hasDeltas ? (reader.ReadByte(), reader.ReadInt64()) : ((byte)0, count);
+            layers[at] = new CheckpointLayer(ReadSlices(reader), changes, level);
+        }
+
+        var hasRun = version == VersionWithRun || (hasDeltas && BytesLeft(reader) > 0);
+        return new Checkpoint(position, count, hash, journalBytes, layers)
+        {
+            BaseIndex = baseIndex,
+            OpenRun = hasRun ? new SlicedRun(reader.ReadUInt32(), ReadSlices(reader)) : null,
+        };
     }
 
-    private static bool TryRead(ref ReadOnlySpan<byte> rest, out SliceRef[] slices)
+    private static SliceRef[] ReadSlices(BinaryReader reader)
     {
-        var count = BinaryPrimitives.ReadInt32LittleEndian(rest);
-        rest = rest[sizeof(int)..];
-        slices = [];
-        if (count < 0 || count > rest.Length / SliceRef.Bytes) return false;
-        slices = new SliceRef[count];
-        for (var i = 0; i < count; i++) slices[i] = SliceRef.Read(rest[(i * SliceRef.Bytes)..]);
-        rest = rest[(count * SliceRef.Bytes)..];
-        return true;
+        var count = reader.ReadUInt32();
+        if (count > BytesLeft(reader) / SliceRef.Bytes) throw new EndOfStreamException();
+        var (slices, bytes) = (new SliceRef[count], reader.ReadBytes((int)count * SliceRef.Bytes));
+        for (var i = 0; i < slices.Length; i++) slices[i] = SliceRef.Read(bytes.AsSpan(i * SliceRef.Bytes));
+        return slices;
+    }
+
+    private static void Write(IReadOnlyList<SliceRef> slices, BinaryWriter writer)
+    {
+        writer.Write(slices.Count);
+        Span<byte> bytes = stackalloc byte[SliceRef.Bytes];
+        foreach (var slice in slices)
+        {
+            slice.Write(bytes);
+            writer.Write(bytes);
+        }
+    }
+
+    private void WriteLayers(BinaryWriter writer)
+    {
+        writer.Write(BaseIndex);
+        writer.Write((byte)Layers.Count);
+        foreach (var layer in Layers)
+        {
+            writer.Write(layer.Level);
+            writer.Write(layer.Changes);
+            Write(layer.Slices, writer);
+        }
     }
 }

@@ -1,17 +1,25 @@
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store.History;
+using Gateway.Replication.Store.Layers;
 
 namespace Gateway.Replication.Store;
 
-/// <summary>The rows of a volume after one journal entry, in slices. Only this type knows which slice holds what.</summary>
+/// <summary>The rows of a volume after one journal entry, in slices.</summary>
 /// <param name="Position">The rows are those after this entry.</param>
 /// <param name="JournalBytes">Transaction payload bytes of the volume up to the position.</param>
-/// <param name="Bytes">Bytes of all slices.</param>
-/// <param name="Slices">The rows, in key order.</param>
+/// <param name="Layers">The base, and then the deltas from the oldest on.</param>
 public sealed partial record Checkpoint(
-    AppliedPosition Position, long Count, ulong SetHash, long JournalBytes, long Bytes, IReadOnlyList<SliceRef> Slices)
+    AppliedPosition Position, long Count, ulong SetHash, long JournalBytes, IReadOnlyList<CheckpointLayer> Layers)
 {
+    /// <summary>The base has the rows after this entry.</summary>
+    public ulong BaseIndex { get; init; } = Position.Index;
+
+    /// <summary>Of all layers.</summary>
+    public long Bytes => Layers.Sum(layer => layer.Bytes);
+
+    /// <summary>In all layers. It exceeds the number of rows by what was replaced or deleted.</summary>
+    public long Changes => Layers.Sum(layer => layer.Changes);
     /// <summary>The run of old values that was being written, or null without a history.</summary>
     public SlicedRun? OpenRun { private get; init; }
 
@@ -21,9 +29,7 @@ public sealed partial record Checkpoint(
     public RowSum Sum => new(Count, SetHash);
 
     /// <summary>All slices that must be kept with the checkpoint.</summary>
-    public IEnumerable<SliceRef> AllSlices => OpenRun is { } run ? Slices.Concat(run.Slices) : Slices;
-
-    private IReadOnlyList<SliceRef> Slices { get; } = Slices;
+    public IEnumerable<SliceRef> AllSlices => Layers.SelectMany(layer => layer.Slices).Concat(OpenRun?.Slices ?? []);
 
     /// <summary>For a reader of the present, to whom missing slices of old values do not matter.</summary>
     public Checkpoint WithoutOldValues() => this with { OpenRun = null };
@@ -54,82 +60,62 @@ public sealed partial record Checkpoint(
     /// <summary>Passes on all rows, in batches. False if a rebuild could not read them, or the old values.</summary>
     internal async Task<bool> ReadRowsAsync(BatchReader read, Action<ReadOnlyMemory<byte>> note, CancellationToken cancellation)
     {
-        foreach (var (at, slice) in AllSlices.Index())
+        foreach (var slice in OpenRun?.Slices ?? [])
         {
-            cancellation.ThrowIfCancellationRequested();
-            if (await read(slice, cancellation) is not { } batch) return false;
-            if (at < Slices.Count) note(batch);
+            if (await read(slice, cancellation) is null) return false;
+        }
+
+        await foreach (var batch in MergeAsync(read, cancellation))
+        {
+            if (batch is null) return false;
+            note(batch.Value);
         }
 
         return true;
     }
 
     /// <summary>The batch with the lowest keys; null if there is none, or it cannot be read.</summary>
-    internal async Task<ReadOnlyMemory<byte>?> ReadFirstRowsAsync(BatchReader read, CancellationToken cancellation)
-    {
-        if (Slices is not [var first, ..]) return null;
-        return await read(first, cancellation);
-    }
+    internal async Task<ReadOnlyMemory<byte>?> ReadFirstRowsAsync(BatchReader read, CancellationToken cancellation) =>
+        await MergeAsync(read, cancellation).FirstOrDefaultAsync(cancellation);
 
     /// <summary>The slices that hold some rows. It reads only a few, and returns all if one of those cannot be read.</summary>
     internal async Task<IReadOnlyList<SliceRef>> FindSlicesAsync(
         IReadOnlyList<KeyRange> ranges, BatchReader read, CancellationToken cancellation)
     {
-        var (found, firstKeys) = (new SortedSet<int>(), new Dictionary<int, byte[]?>());
-        foreach (var range in ranges)
-        {
-            var (first, last) = (await LastBeforeAsync(range.First, isIncluded: true), await LastBeforeAsync(range.End, isIncluded: false));
-            if (first is null || last is null) return Slices;
-            for (var at = first.Value; at <= last; at++) found.Add(at);
-        }
-
-        return [.. found.Select(at => Slices[at])];
-
-        Task<int?> LastBeforeAsync(ReadOnlyMemory<byte> key, bool isIncluded) => SearchAsync(key, isIncluded, async at =>
-            firstKeys.TryGetValue(at, out var known) ? known : firstKeys[at] = FirstKeyOf(await read(Slices[at], cancellation)));
+        var found = new List<SliceRef>();
+        foreach (var layer in Layers) found.AddRange(await layer.FindSlicesAsync(ranges, read, cancellation));
+        return found;
     }
 
-    private static byte[]? FirstKeyOf(ReadOnlyMemory<byte>? batch)
-    {
-        var rows = new RowBatchReader(batch.GetValueOrDefault().Span);
-        return rows.MoveNext() ? rows.Key.ToArray() : null;
-    }
-
-    // The last slice whose first key is before the given one, or equal to it if that is included. Without such a slice, the first.
-    private async Task<int?> SearchAsync(ReadOnlyMemory<byte> key, bool isIncluded, Func<int, Task<byte[]?>> findFirstKey)
-    {
-        var (low, high) = (0, Slices.Count - 1);
-        while (low < high)
-        {
-            var middle = (low + high + 1) / 2;
-            if (await findFirstKey(middle) is not { } begins) return null;
-            var order = begins.AsSpan().SequenceCompareTo(key.Span);
-            if (order < 0 || isIncluded && order == 0) low = middle;
-            else high = middle - 1;
-        }
-
-        return low;
-    }
+    private IAsyncEnumerable<ReadOnlyMemory<byte>?> MergeAsync(BatchReader read, CancellationToken cancellation) =>
+        LayerMerge.ReadAsync([.. Layers.Select(layer => layer.ReadBatches(read, cancellation))], keepsDeletions: false, cancellation);
 
     private async ValueTask<StoreOutcome> LoadAsync(ISliceStorage slices, IRowStore rows, CancellationToken cancellation)
     {
-        foreach (var slice in Slices)
+        var outcome = StoreOutcome.Ok;
+        await foreach (var batch in MergeAsync(ReadAsync, cancellation))
         {
-            var (outcome, batch) = await CheckpointSlice.ReadAsync(slice, slices, cancellation);
-            if (outcome != StoreOutcome.Ok) return outcome;
-            rows.Apply(new RowBatchReader(batch.Span), default);
+            if (batch is null) return outcome;
+            rows.Apply(new RowBatchReader(batch.Value.Span), default);
         }
 
-        if (OpenRun is not { } run) return StoreOutcome.Ok;
+        if (OpenRun is not { } run) return outcome;
+
         AddOldValues(rows, run.Number, default);
         foreach (var slice in run.Slices)
         {
-            var (outcome, part) = await CheckpointSlice.ReadAsync(slice, slices, cancellation);
-            if (outcome != StoreOutcome.Ok) return outcome;
+            if (await ReadAsync(slice, cancellation) is not { } part) break;
             AddOldValues(rows, run.Number, part);
         }
 
-        return StoreOutcome.Ok;
+        return outcome;
+
+        async Task<ReadOnlyMemory<byte>?> ReadAsync(SliceRef slice, CancellationToken stop)
+        {
+            (outcome, var batch) = await CheckpointSlice.ReadAsync(slice, slices, stop);
+            if (outcome != StoreOutcome.Ok) return null;
+            return batch;
+        }
     }
 
     private static void AddOldValues(IRowStore rows, uint run, ReadOnlyMemory<byte> oldValues)

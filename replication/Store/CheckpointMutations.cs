@@ -1,5 +1,7 @@
 using Gateway.Replication.Journal;
+using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
+using Gateway.Replication.Slices;
 using Gateway.Replication.Store.History;
 
 namespace Gateway.Replication.Store;
@@ -15,13 +17,21 @@ internal sealed class RecordCheckpoint(Checkpoint manifest, IReadOnlyList<Sliced
 
     public Checkpoint Manifest => manifest;
 
+    public IEnumerable<SliceRef> AllSlices => manifest.AllSlices.Concat(runs.SelectMany(run => run.Slices));
+
+    /// <summary>The manifest has to fit into one row, which is enough for about 170 GiB of layers.</summary>
+    public bool Fits => _payload.Length <= RowLimits.ValueBytesMax && runs.All(run => run.Slices.Count <= Checkpoint.RunSlicesMax);
+
     public override JournalEntryType EntryType => JournalEntryType.Checkpoint;
 
     public override ReadOnlyMemory<byte> EntryPayload => _payload;
 
     public override void Execute(MutationContext context)
     {
-        foreach (var slice in manifest.AllSlices) context.Reference(slice);
+        var earlier = Checkpoint.ReadAll(context);
+        Invariant.Holds(
+            manifest.Layers.Count == 1 || earlier.Exists(one => one.BaseIndex == manifest.BaseIndex), "The base of a delta is still kept.");
+        foreach (var slice in manifest.AllSlices.Except(earlier.SelectMany(one => one.AllSlices))) context.Reference(slice);
         foreach (var run in runs) run.Put(context);
         if (manifest.OpenRunNumber is { } open && HistoryRow.Find(context) is { } history)
             context.Put(HistoryRow.Key, (history with { SlicedBefore = open }).ToValue());
@@ -29,7 +39,7 @@ internal sealed class RecordCheckpoint(Checkpoint manifest, IReadOnlyList<Sliced
     }
 }
 
-/// <summary>Forgets all checkpoints but the two newest, and their slices.</summary>
+/// <summary>Forgets all checkpoints but the two newest, and the slices that these do not use.</summary>
 internal sealed class ForgetCheckpoints : SystemMutation
 {
     /// <summary>Always two generations, so that a damaged newest one costs replay and not the volume.</summary>
@@ -43,10 +53,8 @@ internal sealed class ForgetCheckpoints : SystemMutation
         var manifests = Checkpoint.ReadAll(context);
         if (manifests.Count < Kept) return;
         OldestKept = manifests[^Kept].Position.Index;
-        foreach (var manifest in manifests.SkipLast(Kept))
-        {
-            foreach (var slice in manifest.AllSlices) context.Discard(slice);
-            context.Delete(SystemRows.CheckpointKey(manifest.Position.Index));
-        }
+        var (gone, used) = (manifests[..^Kept], manifests[^Kept..].SelectMany(one => one.AllSlices));
+        foreach (var slice in gone.SelectMany(one => one.AllSlices).Except(used)) context.Discard(slice);
+        foreach (var manifest in gone) context.Delete(SystemRows.CheckpointKey(manifest.Position.Index));
     }
 }

@@ -38,19 +38,15 @@ internal sealed class CheckpointSchedule(
     private volatile Checkpoint? _last;
     private volatile Checkpoint? _beforeLast;
     private volatile bool _failed;
+
+    /// <summary>Adding up the slices of the last checkpoint would take too long for each commit.</summary>
+    private long _lastBytes;
     private long _rows;
     private ulong _index;
     private ulong _doubtedThrough;
 
     /// <summary>The most that the next checkpoint takes: the last one, and what the journal has added to it. Any thread.</summary>
-    public long NextBytes
-    {
-        get
-        {
-            var last = _last;
-            return (last?.Bytes ?? 0) + Math.Max(0, Volatile.Read(ref _journalBytes) - (last?.JournalBytes ?? 0));
-        }
-    }
+    public long NextBytes => Volatile.Read(ref _lastBytes) + Math.Max(0, Volatile.Read(ref _journalBytes) - (_last?.JournalBytes ?? 0));
 
     /// <summary>Called by the sequencer, with the number of all journal bytes so far. Returns at once.</summary>
     public void Advance(long journalBytes, IRowStore rows)
@@ -59,7 +55,7 @@ internal sealed class CheckpointSchedule(
         Volatile.Write(ref _journalBytes, journalBytes);
         var due = Volatile.Read(ref _dueAt);
         if (due < 0) Volatile.Write(ref _dueAt, due = FirstDue(rows));
-        if (journalBytes >= due) _ = RunAsync();
+        if (journalBytes + (_failed ? 0 : PaddingBytes) >= due) _ = RunAsync();
     }
 
     /// <summary>Called by the sequencer twice a second. Returns at once: true when it has begun a checkpoint.</summary>
@@ -81,14 +77,15 @@ internal sealed class CheckpointSchedule(
     }
 
     /// <summary>Writes a checkpoint now. Null when another one is being written, or when this one failed.</summary>
-    public Task<Checkpoint?> RunAsync()
+    /// <param name="isBase">It uses no slice of an earlier one.</param>
+    public Task<Checkpoint?> RunAsync(bool isBase = false)
     {
         lock (_gate)
         {
             if (!_running.IsCompleted || _stop.IsCancellationRequested)
                 return Task.FromResult<Checkpoint?>(null);
             Volatile.Write(ref _dueAt, long.MaxValue);
-            var task = Task.Run(WriteAsync);
+            var task = Task.Run(() => WriteAsync(isBase ? ulong.MaxValue : Volatile.Read(ref _doubtedThrough)));
             _running = task;
             return task;
         }
@@ -109,7 +106,7 @@ internal sealed class CheckpointSchedule(
         if (!_failed && slices.HasEnoughNodes && KeptJournalBytes >= Math.Max(bytes, RestBytes)) _ = RunAsync();
     }
 
-    /// <summary>Has checkpoints written until both that are kept are later than this entry. Any thread.</summary>
+    /// <summary>Has checkpoints written until the bases of both that are kept are later than this entry. Any thread.</summary>
     public void Doubt(ulong index)
     {
         lock (_gate) Volatile.Write(ref _doubtedThrough, Math.Max(_doubtedThrough, index));
@@ -130,10 +127,17 @@ internal sealed class CheckpointSchedule(
     private long DistanceBytes =>
         Math.Min(options.CheckpointBytesMin, Math.Max(DistanceBytesMin, slices.Space.TotalBytes / DiskShare));
 
+    /// <summary>What the entries since the last checkpoint take on a node beside their payload. It counts where deltas are cheap.</summary>
+    private long PaddingBytes =>
+        _last is { } last && Volatile.Read(ref _lastBytes) >= options.LayeredBytesMin && _index > last.Position.Index
+            ? (long)(_index - last.Position.Index) * JournalFormat.BlockBytes
+            : 0;
+
     /// <summary>A smaller journal is not worth a checkpoint.</summary>
     private long RestBytes => Math.Max(options.JournalRestBytes, _last?.Bytes ?? 0);
 
-    private bool KeepsDoubted => Volatile.Read(ref _doubtedThrough) is > 0 and var doubted && (_beforeLast?.Position.Index ?? 0) <= doubted;
+    private bool KeepsDoubted => Volatile.Read(ref _doubtedThrough) is > 0 and var doubted
+        && Math.Min(_beforeLast?.BaseIndex ?? 0, _last?.BaseIndex ?? 0) <= doubted;
 
     private bool IsNearlyDue => _journalBytes - (_last?.JournalBytes ?? 0) >= options.CheckpointEarlyBytes
         && Volatile.Read(ref _dueAt) - _journalBytes <= options.CheckpointEarlyBytes;
@@ -143,7 +147,7 @@ internal sealed class CheckpointSchedule(
         ? _journalBytes - kept.JournalBytes + (long)(_index - kept.Position.Index) * JournalFormat.BlockBytes
         : _journalBytes + (long)_index * JournalFormat.BlockBytes;
 
-    private bool IsMostlyDeleted(Checkpoint? kept) => kept?.Bytes >= options.CheckpointShrunkBytesMin && _rows < kept.Count / 2;
+    private bool IsMostlyDeleted(Checkpoint? kept) => kept?.Bytes >= options.CheckpointShrunkBytesMin && _rows < kept.Changes / 2;
 
     private long FirstDue(IRowStore rows)
     {
@@ -156,16 +160,17 @@ internal sealed class CheckpointSchedule(
     private long DueBehind(Checkpoint last)
     {
         (_beforeLast, _last) = (_last, last);
+        Volatile.Write(ref _lastBytes, last.Bytes);
         return last.JournalBytes + Math.Max(DistanceBytes, (long)(last.Bytes * options.CheckpointShare));
     }
 
-    private async Task<Checkpoint?> WriteAsync()
+    private async Task<Checkpoint?> WriteAsync(ulong doubtedThrough)
     {
         _failed = true;
         try
         {
             var (outcome, manifest) = slices.HasEnoughNodes
-                ? await writer.WriteAsync(_stop.Token)
+                ? await writer.WriteAsync(doubtedThrough, _stop.Token)
                 : (StoreOutcome.Unavailable, null);
             if (manifest is not null)
             {
@@ -180,6 +185,10 @@ internal sealed class CheckpointSchedule(
         catch (OperationCanceledException)
         {
             // The store is closing. The next owner writes the checkpoint.
+        }
+        catch (LmdbException failure) when (failure.IsDamage)
+        {
+            StoreLog.CheckpointFailed(logger, StoreOutcome.Damaged);
         }
 
         // The journal still has everything, so the next attempt can wait for more journal or for the next start.

@@ -7,25 +7,25 @@ namespace Gateway.Replication.Store;
 
 /// <summary>
 /// One slice of a checkpoint, or of a run of old values: <c>magic (4) | version (4) | batch bytes (4) | CRC-32C of the batch (4) | row
-/// batch of puts</c>, whole rows in key order.
+/// batch</c>, whole rows in key order.
 /// </summary>
-internal sealed class CheckpointSlice
+internal sealed class CheckpointSlice(int bytesMax = SliceLimits.BytesMax)
 {
     private const uint Magic = 0x4B50434E;
     private const uint Version = 1;
     private const int HeadBytes = 16;
 
-    private readonly byte[] _bytes = GC.AllocateUninitializedArray<byte>(SliceLimits.BytesMax);
+    private readonly byte[] _bytes = GC.AllocateUninitializedArray<byte>(bytesMax);
 
     public int Length { get; private set; } = HeadBytes;
 
     public bool IsEmpty => Length == HeadBytes;
 
     /// <summary>False when the row no longer fits.</summary>
-    public bool TryAdd(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    public bool TryAdd(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, RowChange change = RowChange.Put)
     {
         if (Length + RowBatchWriter.EncodedBytesMax(key.Length, value.Length) > _bytes.Length) return false;
-        var keyAt = RowBatchWriter.Encode(_bytes.AsSpan(Length), RowChange.Put, key, value);
+        var keyAt = RowBatchWriter.Encode(_bytes.AsSpan(Length), change, key, value);
         Length += keyAt + key.Length + value.Length;
         return true;
     }

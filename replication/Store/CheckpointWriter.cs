@@ -1,116 +1,121 @@
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
-using Gateway.Replication.Slices;
 using Gateway.Replication.Store.History;
+using Gateway.Replication.Store.Layers;
 
 namespace Gateway.Replication.Store;
 
 /// <summary>
-/// Writes all rows of a snapshot into slices, has the nodes read them back, and records them in the journal. Then the journal may be
+/// Writes the rows of a snapshot into slices, has the nodes read them back, and records them in the journal. Then the journal may be
 /// trimmed up to the previous checkpoint (quorum-protocol.md §10.2). The volume continues to work meanwhile. The old values that only the
 /// journal has are written too.
 /// </summary>
-/// <remarks>What is written must add up to the hash of the snapshot. Otherwise the rows are damaged, and nothing is recorded.</remarks>
-internal sealed class CheckpointWriter(IVolumeStore store, IRowStore rowStore, ISliceStorage slices, IJournal journal)
+/// <remarks>
+/// A large volume gets a delta over the checkpoint before the last. So the two that are kept share no slice, and one lost slice never
+/// costs both. A base must add up to the hash of the snapshot. Otherwise the rows are damaged, and nothing is recorded.
+/// </remarks>
+/// <param name="deltas">Null if every checkpoint is a base.</param>
+internal sealed class CheckpointWriter(
+    IVolumeStore store, IRowStore rows, ISliceStorage slices, IJournal journal, VolumeStoreOptions options, DeltaSource? deltas = null)
 {
-    /// <summary>Ok when the checkpoint is recorded and committed. Otherwise the manifest is null.</summary>
-    public async Task<(StoreOutcome Outcome, Checkpoint? Manifest)> WriteAsync(CancellationToken cancellation)
-    {
-        var written = new List<SliceRef>();
-        var (outcome, record) = await TryWriteSlicesAsync(written, cancellation);
-        for (var i = 0; outcome == StoreOutcome.Ok && i < written.Count; i++)
-            outcome = await slices.VerifySliceAsync(written[i], cancellation);
+    /// <summary>A delta reads the journal. If that is so many times as large as the rows, a base is cheaper.</summary>
+    private const int JournalPerRowsMax = 8;
 
-        if (outcome != StoreOutcome.Ok)
-        {
-            slices.Discard(written.ConvertAll(slice => slice.Id).ToArray());
-            return (outcome, null);
-        }
+    /// <summary>Ok when the checkpoint is recorded and committed. Otherwise the manifest is null.</summary>
+    /// <param name="doubtedThrough">A base up to this entry is not used again.</param>
+    public async Task<(StoreOutcome Outcome, Checkpoint? Manifest)> WriteAsync(ulong doubtedThrough, CancellationToken cancellation)
+    {
+        var parent = FindParent(doubtedThrough) is { } found && deltas is not null && await deltas.AllowAsync(cancellation) ? found : null;
+        var (outcome, record) = await TryWriteAsync(parent, cancellation);
+        if (outcome == StoreOutcome.Damaged && parent is not null) (outcome, record) = await TryWriteAsync(parent: null, cancellation);
+        if (record is null) return (outcome, null);
 
         // From here on entries may refer to the slices, whatever the outcome is. So they must not be discarded.
-        outcome = await store.ExecuteAsync(record!, CancellationToken.None);
+        outcome = await store.ExecuteAsync(record, CancellationToken.None);
         if (outcome != StoreOutcome.Ok) return (outcome, null);
-
         var forget = new ForgetCheckpoints();
         outcome = await store.ExecuteAsync(forget, CancellationToken.None);
 
         // After a crash, the rows on the disk must still find their next entry.
-        if (outcome == StoreOutcome.Ok && forget.OldestKept > 0 && await rowStore.FlushAsync()) journal.Trim(forget.OldestKept);
-        return (outcome, record!.Manifest);
+        if (outcome == StoreOutcome.Ok && forget.OldestKept > 0 && await rows.FlushAsync()) journal.Trim(forget.OldestKept);
+        return (outcome, record.Manifest);
     }
 
-    private async Task<(StoreOutcome Outcome, RecordCheckpoint? Record)> TryWriteSlicesAsync(
-        List<SliceRef> written, CancellationToken cancellation)
+    private static async Task<List<SlicedRun>?> WriteRunsAsync(IRowSnapshot snapshot, LayerWriter writer)
     {
+        var runs = new List<SlicedRun>();
+        if (HistoryRow.Find(snapshot) is not { } history) return runs;
+        var open = Moment.FindPresent(snapshot).Run;
+        for (var run = Math.Max(history.FirstRun, history.SlicedBefore); run <= open; run++)
+        {
+            if (snapshot.OpenRun(run) is not { } old) continue;
+            if (await writer.WriteAsync(old) is not { } written) return null;
+            runs.Add(new SlicedRun(run, written.Slices));
+        }
+
+        return runs;
+    }
+
+    private Checkpoint? FindParent(ulong doubtedThrough)
+    {
+        using var snapshot = rows.OpenSnapshot();
+
+        // Two have the same base if the first was committed after its writer had given up.
+        if (Checkpoint.ReadAll(snapshot) is not [.., var parent, var last] || parent.BaseIndex == last.BaseIndex) return null;
+        var journalBytes = SystemRows.ReadClock(snapshot).JournalBytes - parent.JournalBytes;
+        var isLarge = parent.Bytes >= Math.Max(options.LayeredBytesMin, journalBytes / JournalPerRowsMax);
+        return isLarge && parent.BaseIndex > doubtedThrough ? parent : null;
+    }
+
+    private async Task<(StoreOutcome Outcome, RecordCheckpoint? Record)> TryWriteAsync(Checkpoint? parent, CancellationToken cancellation)
+    {
+        var writer = new LayerWriter(slices, cancellation);
+        var record = await WriteSlicesAsync(parent, writer, cancellation);
+        var outcome = writer.Outcome != StoreOutcome.Ok ? writer.Outcome
+            : record is null ? StoreOutcome.Damaged
+            : record.Fits ? StoreOutcome.Ok : StoreOutcome.NoSpace;
+        writer.Keep(record?.AllSlices ?? []);
+        for (var i = 0; outcome == StoreOutcome.Ok && i < writer.Written.Count; i++)
+            outcome = await slices.VerifySliceAsync(writer.Written[i], cancellation);
+        if (outcome == StoreOutcome.Ok) return (outcome, record);
+
+        writer.Keep([]);
+        return (outcome, null);
+    }
+
+    private async Task<RecordCheckpoint?> WriteSlicesAsync(Checkpoint? parent, LayerWriter writer, CancellationToken cancellation)
+    {
+        Checkpoint manifest;
+        List<SlicedRun>? runs;
         try
         {
-            return await WriteSlicesAsync(written, cancellation);
+            using var snapshot = rows.OpenSnapshot();
+            if (await WriteRowsAsync(snapshot, parent, writer, cancellation) is not { } written) return null;
+            if ((runs = await WriteRunsAsync(snapshot, writer)) is null) return null;
+            var open = Moment.FindPresent(snapshot).Run;
+            manifest = written with { OpenRun = runs.Find(run => run.Number == open) };
+            runs.RemoveAll(run => run.Number == open);
         }
         catch (LmdbException failure) when (failure.IsDamage)
         {
             // The rows have reported it, and are built again.
-            return (StoreOutcome.Damaged, null);
+            return null;
         }
+
+        return await LayerCompaction.RunAsync(manifest, writer, cancellation) is { } compact ? new RecordCheckpoint(compact, runs) : null;
     }
 
-    private async Task<(StoreOutcome Outcome, RecordCheckpoint? Record)> WriteSlicesAsync(
-        List<SliceRef> written, CancellationToken cancellation)
+    private async Task<Checkpoint?> WriteRowsAsync(
+        IRowSnapshot snapshot, Checkpoint? parent, LayerWriter writer, CancellationToken cancellation)
     {
-        using var snapshot = rowStore.OpenSnapshot();
-        using var rows = snapshot.OpenCursor();
-        var (outcome, sum) = await WriteAsync(rows, written, cancellation);
-        if (outcome != StoreOutcome.Ok) return (outcome, null);
-        if (!snapshot.Confirms(sum)) return (StoreOutcome.Damaged, null);
-        if (written.Count > Checkpoint.SlicesMax) return (StoreOutcome.NoSpace, null);
-
-        var manifest = new Checkpoint(
-            snapshot.Position, snapshot.Count, snapshot.SetHash, SystemRows.ReadClock(snapshot).JournalBytes,
-            written.Sum(slice => (long)slice.Length), [.. written]);
-        if (HistoryRow.Find(snapshot) is not { } history) return (outcome, new RecordCheckpoint(manifest, []));
-
-        var open = Moment.FindPresent(snapshot).Run;
-        var runs = new List<SlicedRun>();
-        for (var run = Math.Max(history.FirstRun, history.SlicedBefore); run <= open && outcome == StoreOutcome.Ok; run++)
+        var manifest = new Checkpoint(snapshot.Position, snapshot.Count, snapshot.SetHash, SystemRows.ReadClock(snapshot).JournalBytes, []);
+        if (parent is null)
         {
-            if (snapshot.OpenRun(run) is not { } old) continue;
-            var first = written.Count;
-            (outcome, _) = await WriteAsync(old, written, cancellation);
-            runs.Add(new SlicedRun(run, written[first..]));
-            if (runs[^1].Slices.Count > Checkpoint.RunSlicesMax) outcome = StoreOutcome.NoSpace;
+            using var cursor = snapshot.OpenCursor();
+            return await writer.WriteAsync(cursor) is { } all && snapshot.Confirms(writer.Sum) ? manifest with { Layers = [all] } : null;
         }
 
-        if (outcome != StoreOutcome.Ok) return (outcome, null);
-        if (runs.Count > 0 && runs[^1].Number == open) manifest = manifest with { OpenRun = runs[^1] };
-        return (outcome, new RecordCheckpoint(manifest, [.. runs.Where(run => run.Number != open)]));
-    }
-
-    private async Task<(StoreOutcome Outcome, RowSum Sum)> WriteAsync(
-        IRowCursor rows, List<SliceRef> written, CancellationToken cancellation)
-    {
-        var slice = new CheckpointSlice();
-        RowSum sum = default;
-        for (var found = rows.Seek(default); found;)
-        {
-            slice.Clear();
-            found = Fill(slice, rows);
-            var bytes = slice.Finish();
-            sum += slice.Sum();
-            var (outcome, stored) = await slices.WriteCheckpointSliceAsync(bytes, cancellation);
-            if (outcome != StoreOutcome.Ok) return (outcome, sum);
-            written.Add(stored);
-        }
-
-        return (StoreOutcome.Ok, sum);
-    }
-
-    /// <summary>False when the cursor has reached the end. Otherwise it is at the first row that did not fit.</summary>
-    private static bool Fill(CheckpointSlice slice, IRowCursor cursor)
-    {
-        while (slice.TryAdd(cursor.Key, cursor.Value))
-        {
-            if (!cursor.MoveNext()) return false;
-        }
-
-        return true;
+        var delta = await new DeltaWriter(writer, snapshot, options.DeltaSortBytes, cancellation).WriteAsync(parent.Position, deltas!);
+        return delta is null ? null : manifest with { Layers = [.. parent.Layers, delta], BaseIndex = parent.BaseIndex };
     }
 }

@@ -13,6 +13,7 @@ public sealed class MemorySlices : ISliceStorage
     private readonly ConcurrentDictionary<SliceId, byte[]> _slices = new();
     private ulong _sequence;
     private long _bytes;
+    private long _writtenBytes;
 
     /// <summary>Epoch of the slices written from now on.</summary>
     public ulong Epoch { get; set; } = 1;
@@ -26,6 +27,9 @@ public sealed class MemorySlices : ISliceStorage
     public IReadOnlyCollection<SliceId> Stored => (IReadOnlyCollection<SliceId>)_slices.Keys;
 
     public long StoredBytes => Volatile.Read(ref _bytes);
+
+    /// <summary>Of all slices so far, also discarded ones.</summary>
+    public long WrittenBytes => Volatile.Read(ref _writtenBytes);
 
     public bool HasEnoughNodes => true;
 
@@ -48,6 +52,7 @@ public sealed class MemorySlices : ISliceStorage
         var id = new SliceId(Epoch, Interlocked.Increment(ref _sequence));
         if (!_slices.TryAdd(id, bytes)) throw new InvalidOperationException($"Slice {id} exists.");
         Interlocked.Add(ref _bytes, bytes.Length);
+        Interlocked.Add(ref _writtenBytes, bytes.Length);
         if (source is not null) LateNode?.Invoke(id, source.Lend(data));
         return ValueTask.FromResult(
             new SliceWriteResult(StoreOutcome.Ok, new SliceRef(id, bytes.Length, Checksum(bytes))));

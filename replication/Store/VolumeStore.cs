@@ -4,6 +4,7 @@ using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store.History;
+using Gateway.Replication.Store.Layers;
 using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 using Microsoft.Extensions.Logging;
@@ -42,14 +43,15 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
         ISliceStorage slices,
         VolumeStoreOptions options,
         TimeProvider time,
-        ILogger<VolumeStore> logger)
+        ILogger<VolumeStore> logger,
+        DeltaSource? deltas = null)
     {
         (_rows, _slices, _options, _time) = (rows, slices, options, time);
         Epoch = journal.Epoch;
         WriteVerifier = VerifierOf(Epoch);
         _room = new SemaphoreSlim(options.MutationsPendingMax);
         _inbox = new SequencerInbox(options.ReplayBytesMax, time);
-        _checkpoints = new CheckpointSchedule(options, new CheckpointWriter(this, rows, slices, journal), slices, logger);
+        _checkpoints = new CheckpointSchedule(options, new CheckpointWriter(this, rows, slices, journal, options, deltas), slices, logger);
         _checkpoints.Doubt(Math.Max(options.HashesAcceptedThrough, rows.UncheckedThrough));
         var sequencer = new Sequencer(_inbox, new Completions(_room), rows, journal, slices, options, time)
         {
@@ -124,7 +126,8 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
         _slices.ReadSliceAsync(slice, offset, destination, cancellation);
 
     /// <summary>Writes a checkpoint now. Null when one is being written, or when the nodes do not accept it.</summary>
-    public Task<Checkpoint?> WriteCheckpointAsync() => _checkpoints.RunAsync();
+    /// <param name="isBase">It uses no slice of an earlier one.</param>
+    public Task<Checkpoint?> WriteCheckpointAsync(bool isBase = false) => _checkpoints.RunAsync(isBase);
 
     internal ReleaseTally Released { get; }
 

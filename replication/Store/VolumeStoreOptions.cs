@@ -29,6 +29,12 @@ public sealed record VolumeStoreOptions
     /// <summary>The same as a share of the last checkpoint's bytes; the larger of both counts.</summary>
     public double CheckpointShare { get; init; } = 0.25;
 
+    /// <summary>A checkpoint of at least so many bytes is continued with deltas.</summary>
+    public long LayeredBytesMin { get; init; } = 32 << 20;
+
+    /// <summary>The memory in which the keys of a delta are sorted.</summary>
+    public long DeltaSortBytes { get; init; } = 32 << 20;
+
     /// <summary>In a pause, a checkpoint is written up to so many bytes of journal early, but not within as many of the last one.</summary>
     public long CheckpointEarlyBytes { get; init; } = 128 << 20;
 

@@ -163,6 +163,7 @@ internal sealed class GatewayProcess
             IsReluctant = () => machines.Value.IsReluctant(_options.Name),
             FindDiskFault = () => disks.Value.OfData,
             ClusterReadsByMajority = () => reads.Value.IsByMajority,
+            TryRaiseFormatAsync = (need, stop) => formats.Value.TryRaiseAsync(Control(), need, stop),
             Records = records.Value,
         });
         return _host.Add("gateway", () => new GatewayParts(

@@ -104,6 +104,21 @@ internal sealed class ClusterFormats : IAsyncDisposable
         }
     }
 
+    /// <summary>The same for background work. False while a gateway is older, or the control plane is unreachable.</summary>
+    public async Task<bool> TryRaiseAsync(IControlPlane control, FormatNeed need, CancellationToken cancellation)
+    {
+        if (!Allows(need)) return false;
+        try
+        {
+            await RaiseAsync(control, need, cancellation);
+            return true;
+        }
+        catch (ControlPlaneException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Stops counting a gateway that will not be started again.</summary>
     /// <exception cref="OperationException">The gateway is running, or unknown.</exception>
     /// <exception cref="ControlPlaneException">It is unknown whether the gateway was forgotten.</exception>

@@ -92,6 +92,9 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     /// <summary>Whether the cluster's setting asks for majority reads. It is called for each read.</summary>
     public Func<bool> ClusterReadsByMajority { get; init; } = () => false;
 
+    /// <summary>Returns true once no gateway without a feature runs, or can start.</summary>
+    public Func<FormatNeed, CancellationToken, Task<bool>> TryRaiseFormatAsync { get; init; } = (_, _) => Task.FromResult(false);
+
     /// <summary>Returns true while this gateway should own a volume only if no other one can. Must not block.</summary>
     public Func<bool> IsReluctant { get; init; } = () => false;
 
@@ -286,6 +289,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
                 Trust = _trust,
                 OwnerAddress = address,
                 ReadsByMajority = () => _options.ReadsByMajority || ClusterReadsByMajority(),
+                AllowDeltasAsync = stop => TryRaiseFormatAsync(new FormatNeed("a checkpoint in layers", 8), stop),
 
                 // Only a gateway with a name has standbys.
                 ShortLease = _options.Id is null ? null : new(),

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Replication.Owner.Recovery;
 
 /// <summary>
-/// Rebuilds rows that were lost when the machine crashed, if the beginning of the journal has been trimmed. Finds the
+/// Rebuilds rows that are lost or outdated, if the beginning of the journal has been trimmed. Finds the
 /// checkpoints that are named in the journals of the nodes, and loads the newest intact one. The journal after it is replayed
 /// later.
 /// </summary>
@@ -27,7 +27,8 @@ internal sealed class RowRebuild(CheckpointSearch search, ISliceStorage slices, 
             var (outcome, hasWrongHash) = await LoadAsync(manifest, rows, acceptsWrongHash: false, cancellation);
             if (outcome == StoreOutcome.Ok)
             {
-                rows.DoubtCheckpoints(wrong?.Position.Index ?? 0);
+                // Deltas would carry the fault of a skipped one along.
+                rows.DoubtCheckpoints(at == 0 ? 0 : found[0].Position.Index);
                 return;
             }
 

@@ -5,6 +5,7 @@ using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
+using Gateway.Replication.Store.Layers;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Owner.Recovery;
@@ -44,7 +45,8 @@ internal sealed class TakeoverRecovery(
             var owner = CreateOwner();
             var accepted = record.Record.HashesAcceptedThrough;
             var store = new VolumeStore(
-                rows, owner, slices, options.Store with { HashesAcceptedThrough = accepted }, time, loggers.CreateLogger<VolumeStore>());
+                rows, owner, slices, options.Store with { HashesAcceptedThrough = accepted }, time, loggers.CreateLogger<VolumeStore>(),
+                new DeltaSource(new CommittedEntries(peers, time).ReadAsync, options.AllowDeltasAsync));
             slices.Spilled.Store = slices.Trays.Store = store;
             var reason = await RecoverJournalAsync(owner, store, cancellation);
             if (reason == OwnerStopReason.None) return new RecoveredVolume(volume, owner, slices, owed, store);

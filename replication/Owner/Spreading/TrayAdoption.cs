@@ -62,6 +62,6 @@ internal sealed class TrayAdoption(RecoveredVolume recovered, VolumePeers peers,
         if (!isBlocked || _forced > Checkpoints) return;
 
         if (_forced == 0) recovered.Slices.SkipToNextTray();
-        if (await recovered.Store.WriteCheckpointAsync().WaitAsync(cancellation) is not null) _forced++;
+        if (await recovered.Store.WriteCheckpointAsync(isBase: true).WaitAsync(cancellation) is not null) _forced++;
     }
 }

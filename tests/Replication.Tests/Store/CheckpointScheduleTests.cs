@@ -65,7 +65,7 @@ public sealed class CheckpointScheduleTests
 
     private static CheckpointSchedule ScheduleOf(Volume volume, int distance) => new(
         new VolumeStoreOptions { CheckpointBytesMin = distance, CheckpointEarlyBytes = Early },
-        new CheckpointWriter(volume.Store, volume.Rows, volume.Slices, volume.Journal), volume.Slices, NullLogger.Instance);
+        new CheckpointWriter(volume.Store, volume.Rows, volume.Slices, volume.Journal, new()), volume.Slices, NullLogger.Instance);
 
     // 1 for each tick that has begun a checkpoint.
     private static string Ticks(CheckpointSchedule schedule, int count) =>

@@ -65,6 +65,22 @@ public sealed class CheckpointTests
     }
 
     [Test]
+    public async Task The_journal_is_not_trimmed_past_the_rows_on_the_disk()
+    {
+        using var disk = new Rows.SmallFileSystem("tmpfs", 24);
+        await using var volume = await Volume.StartAsync(Options, rows: LmdbRowStore.Open(disk.Path));
+        disk.Fill();
+        for (byte i = 0; i < 20; i++) await volume.Execute(context => context.Put([1, i], new byte[1_000_000]));
+
+        for (var round = 0; round < 2; round++) Assert.That(await volume.Store.WriteCheckpointAsync(), Is.Not.Null);
+        Assert.That(volume.Journal.Trimmed, Is.Zero);
+
+        disk.MakeRoom();
+        await volume.Store.WriteCheckpointAsync();
+        Assert.That(volume.Journal.Trimmed, Is.GreaterThan(20));
+    }
+
+    [Test]
     public async Task A_checkpoint_is_due_when_the_journal_has_grown()
     {
         await using var volume = await Volume.StartAsync(
@@ -228,14 +244,16 @@ public sealed class CheckpointTests
     }
 
     [Test]
-    public void Every_flipped_byte_of_a_manifest_is_seen([Values] bool hasHistory)
+    public void Every_flipped_byte_of_a_manifest_is_seen([Values] bool hasHistory, [Values] bool hasDelta)
     {
         var slices = new[] { new SliceRef(new SliceId(1, 2), 3, 4), new SliceRef(new SliceId(1, 3), 5, 6) };
         var run = hasHistory ? new SlicedRun(8, slices[1..]) : null;
-        var manifest = new Checkpoint(new AppliedPosition(7, 1, 9), 10, 11, 12, 13, slices) { OpenRun = run };
+        var manifest = new Checkpoint(new AppliedPosition(7, 1, 9), 10, 11, 12, [new(slices, 10)]) { OpenRun = run };
+        if (hasDelta) manifest = manifest with { Layers = [new(slices[..1], 9), new(slices[1..], 3, Level: 2)], BaseIndex = 5 };
         var payload = manifest.ToPayload();
         var read = Checkpoint.Read(payload)!;
-        Assert.That((read.Position, read.Sum, read.JournalBytes, read.Bytes, read.OpenRunNumber), Is.EqualTo((manifest.Position, new RowSum(10, 11), 12L, 13L, run?.Number)));
+        Assert.That((read.Position, read.Sum, read.JournalBytes, read.Bytes, read.OpenRunNumber), Is.EqualTo((manifest.Position, new RowSum(10, 11), 12L, 8L, run?.Number)));
+        Assert.That((read.BaseIndex, read.Changes, read.Layers[^1].Level), Is.EqualTo((manifest.BaseIndex, manifest.Changes, manifest.Layers[^1].Level)));
         Assert.That(read.WithoutOldValues().AllSlices, Is.EqualTo(slices));
         Assert.That(read.AllSlices, Is.EqualTo(slices.Concat(run?.Slices ?? [])));
         for (var i = 0; i < payload.Length; i++)

@@ -2,6 +2,7 @@ using Gateway.MemoryStores;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
+using Gateway.Replication.Store.Layers;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Tests.Store;
@@ -16,8 +17,13 @@ internal sealed class Volume : IAsyncDisposable
         Rows = rows;
         Slices = slices;
         Slices.Epoch = journal.Epoch;
-        Store = new VolumeStore(rows, journal, slices, options, time, new TestLog());
+        Store = new VolumeStore(rows, journal, slices, options, time, new TestLog(), new DeltaSource(ReadJournal, _ => Task.FromResult(AllowsDeltas)));
     }
+
+    public bool AllowsDeltas { get; set; } = true;
+
+    /// <summary>No node can read this entry.</summary>
+    public ulong LostEntry { get; set; }
 
     public MemoryJournal Journal { get; }
 
@@ -51,6 +57,9 @@ internal sealed class Volume : IAsyncDisposable
         await Store.DisposeAsync();
         Rows.Dispose();
     }
+
+    private IAsyncEnumerable<JournalEntry> ReadJournal(ulong after, ulong end, CancellationToken cancellation) => Journal.Entries
+        .Where(entry => entry.Index > after && entry.Index <= end).TakeWhile(entry => entry.Index > Journal.Trimmed && entry.Index != LostEntry).ToAsyncEnumerable();
 }
 
 /// <summary>Shows in the test's output why a store stopped.</summary>

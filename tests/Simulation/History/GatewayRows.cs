@@ -88,5 +88,5 @@ internal sealed class GatewayRows(int gateway, string? directory, WrongRule rule
     public void Dispose() => _rows.Dispose();
 
     private static IRowStore Open(string? directory) =>
-        directory is null ? new MemoryRowStore() : LmdbRowStore.Open(directory, new LmdbOptions { MapBytes = MapBytes });
+        directory is null ? new MemoryRowStore() : LmdbRowStore.Open(directory, new LmdbOptions { MapBytes = MapBytes, BufferRows = 200 });
 }

@@ -2,6 +2,7 @@ using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
+using Gateway.Replication.Store.Layers;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Simulation.History;
@@ -9,7 +10,7 @@ namespace Gateway.Simulation.History;
 /// <summary>What an owner does beside changes of files. Each kind of work runs once at a time; the kinds may overlap.</summary>
 internal sealed class OwnerWork(
     VolumeOwner owner, SimulatedGateway gateway, SimulatedJournal journal, SimulatedSlices slices, SimulatedNodes nodes, Reach reach,
-    WrongRule rule)
+    WrongRule rule, HistoryKnobs knobs)
 {
     private readonly MemberChange _members = new(owner, slices, nodes, rule);
     private bool _isMoving;
@@ -47,7 +48,9 @@ internal sealed class OwnerWork(
     {
         if (_isWriting) return;
         _isWriting = true;
-        Completed.Check(new CheckpointWriter(owner, owner.Rows, slices, journal).WriteAsync(default));
+        var options = new VolumeStoreOptions { LayeredBytesMin = 0, DeltaSortBytes = knobs.RunBytes };
+        var deltas = new DeltaSource((after, end, _) => journal.Read(after, (int)(end - after)).ToAsyncEnumerable(), _ => Task.FromResult(true));
+        Completed.Check(new CheckpointWriter(owner, owner.Rows, slices, journal, options, deltas).WriteAsync(doubtedThrough: 0, default));
         _isWriting = false;
     }
 

@@ -161,7 +161,7 @@ internal sealed class SimulatedHistory : IDisposable
         _journal.BeginEpoch(_random);
         _slices.BeginEpoch(_journal.Epoch);
         _owner = new VolumeOwner(_journal, _ownerGateway.Rows, _slices, _clock, _knobs, _rule, _faults, Meanwhile);
-        _work = new OwnerWork(_owner, _ownerGateway, _journal, _slices, _nodes, _reach, _rule);
+        _work = new OwnerWork(_owner, _ownerGateway, _journal, _slices, _nodes, _reach, _rule, _knobs);
         while (!_owner.IsServing) _owner.Apply(_random.Next(1, 50));
         if (_journal.Epoch == 1) _work.Switch(_windowSeconds);
     }

@@ -1,0 +1,80 @@
+using Gateway.Replication.Rows;
+using Gateway.Replication.Slices;
+
+namespace Gateway.Replication.Store.Layers;
+
+/// <summary>Writes the slices of one checkpoint, one at a time. After a failure it writes no more.</summary>
+internal sealed class LayerWriter(ISliceStorage slices, CancellationToken cancellation)
+{
+    private const int BatchBytes = 256 << 10;
+
+    /// <summary>The first failure of a write. Damaged if what was to be written could not be read.</summary>
+    public StoreOutcome Outcome { get; private set; } = StoreOutcome.Ok;
+
+    public List<SliceRef> Written { get; } = [];
+
+    /// <summary>What the last layer adds up to, if it has no deletions.</summary>
+    public RowSum Sum { get; private set; }
+
+    /// <inheritdoc cref="CheckpointLayer.ReadBatches"/>
+    public IEnumerable<Task<ReadOnlyMemory<byte>?>> Read(CheckpointLayer layer) => layer.ReadBatches(ReadAsync, cancellation);
+
+    public Task<CheckpointLayer?> WriteAsync(IRowCursor rows) => WriteAsync(Batch(rows).ToAsyncEnumerable());
+
+    /// <summary>Null after a failure.</summary>
+    /// <param name="batches">Sorted changes. Null stands for some that cannot be read.</param>
+    public async Task<CheckpointLayer?> WriteAsync(IAsyncEnumerable<ReadOnlyMemory<byte>?> batches, int sliceBytes = SliceLimits.BytesMax)
+    {
+        var (slice, first, changes) = (new CheckpointSlice(sliceBytes), Written.Count, new RowBatchCursor());
+        Sum = default;
+        await foreach (var batch in batches)
+        {
+            if (batch is null) Outcome = StoreOutcome.Damaged;
+            if (Outcome != StoreOutcome.Ok) return null;
+            for (changes.Rest = batch!.Value; changes.MoveNext();)
+            {
+                while (!slice.TryAdd(changes.Key.Span, changes.Value.Span, changes.Change))
+                {
+                    if (!await TrySendAsync(slice)) return null;
+                }
+            }
+        }
+
+        return slice.IsEmpty || await TrySendAsync(slice) ? new CheckpointLayer(Written[first..], Sum.Count) : null;
+    }
+
+    /// <summary>Frees what was written, except for these slices.</summary>
+    public void Keep(IEnumerable<SliceRef> needed)
+    {
+        var needless = Written.Except(needed).ToHashSet();
+        Written.RemoveAll(needless.Contains);
+        if (needless.Count > 0) slices.Discard([.. needless.Select(slice => slice.Id)]);
+    }
+
+    private static IEnumerable<ReadOnlyMemory<byte>?> Batch(IRowCursor rows)
+    {
+        var batch = new RowBatchWriter();
+        for (var more = rows.Seek(default); more; batch.Clear())
+        {
+            for (; more && batch.Bytes < BatchBytes; more = rows.MoveNext()) batch.PutRead(rows.Key, rows.Value);
+            yield return batch.WrittenMemory;
+        }
+    }
+
+    private async Task<ReadOnlyMemory<byte>?> ReadAsync(SliceRef slice, CancellationToken stop)
+    {
+        if (await CheckpointSlice.ReadAsync(slice, slices, stop) is not (StoreOutcome.Ok, var batch)) return null;
+        return batch;
+    }
+
+    private async Task<bool> TrySendAsync(CheckpointSlice slice)
+    {
+        var bytes = slice.Finish();
+        Sum += slice.Sum();
+        (Outcome, var stored) = await slices.WriteCheckpointSliceAsync(bytes, cancellation);
+        if (Outcome != StoreOutcome.Ok) return false;
+        Written.Add(stored);
+        slice.Clear();
+        return true;
+    }
+}
