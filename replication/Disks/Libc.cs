@@ -84,6 +84,10 @@ internal static unsafe partial class Libc
     [LibraryImport("libc", EntryPoint = "fallocate", SetLastError = true)]
     public static partial int FAllocate(SafeFileHandle file, int mode, long offset, long length);
 
+    /// <summary>On Linux, it lowers the priority of the calling thread only.</summary>
+    [LibraryImport("libc", EntryPoint = "nice")]
+    public static partial int Nice(int increment);
+
     [LibraryImport("libc", EntryPoint = "ftruncate", SetLastError = true)]
     public static partial int Truncate(SafeFileHandle file, long length);
 

@@ -16,8 +16,12 @@ internal sealed class LmdbDirectory : IDisposable
     /// <summary>The runs of earlier versions, without checksums. Neither version must read those of the other.</summary>
     private const string EarlierRunsName = "history";
 
+    /// <summary>No checksum covers the structure of a page, and damage there can end the process whenever the page is used.</summary>
+    private const int CrashesMax = 5;
+
     private readonly string _path;
     private readonly DirectoryLock _lock;
+    private bool _isMarked;
 
     private LmdbDirectory(string path, LmdbOptions options, DirectoryLock directoryLock)
     {
@@ -118,12 +122,13 @@ internal sealed class LmdbDirectory : IDisposable
     /// <summary>The rows are set aside when they are opened next.</summary>
     public void Distrust() => LmdbMark.Remove(_path);
 
-    /// <summary>The rows are closed, so a copy of them can be trusted too.</summary>
-    public void MarkClean()
+    /// <summary>The rows must be closed. Unless they are distrusted, a copy of them can be trusted too from now on.</summary>
+    public void Dispose()
     {
+        using var held = _lock;
         try
         {
-            LmdbMark.WriteClean(_path);
+            if (_isMarked && LmdbMark.Exists(_path)) LmdbMark.WriteClean(_path);
         }
         catch (DiskException)
         {
@@ -131,23 +136,24 @@ internal sealed class LmdbDirectory : IDisposable
         }
     }
 
-    public void Dispose() => _lock.Dispose();
-
     private void DiscardUntrusted()
     {
         File.Delete(CompactPath);
         var isMarked = LmdbMark.Trusts(_path, Options.BootId);
-        if (isMarked && !LmdbHead.IsCutOff(FilePath)) Trust();
+        var crashes = isMarked ? LmdbMark.CountCrashes(_path, Options) : 0;
+        if (crashes >= CrashesMax) SetAside($"the process has died {crashes} times in a row while it used them");
+        else if (isMarked && !LmdbHead.IsCutOff(FilePath)) Trust(crashes);
         else if (File.Exists(FilePath)) SetAside(isMarked ? "their file is truncated" : "they were not closed cleanly");
         else Discard();
     }
 
     // An earlier version, or a copy of the directory, may have left the files in the page cache only.
-    private void Trust()
+    private void Trust(int crashes = 0)
     {
         var runs = new[] { RunsPath, EarlierRunsPath }.Where(Directory.Exists)
             .SelectMany(directory => Directory.GetFiles(directory, RunFile.Pattern).Append(directory));
         foreach (var path in runs.Append(FilePath).Append(_path).Where(Path.Exists)) LinuxDisk.Sync(path);
-        LmdbMark.WriteOpen(_path);
+        LmdbMark.WriteOpen(_path, Options, crashes);
+        _isMarked = true;
     }
 }

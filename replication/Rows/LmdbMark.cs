@@ -18,11 +18,13 @@ internal static class LmdbMark
     /// <summary>A block of its own: Btrfs stores shorter files inline, where each write needs space.</summary>
     private const int Bytes = 4096;
 
+    private static readonly TimeSpan CrashTimeMax = TimeSpan.FromMinutes(2);
+
     public static bool Trusts(string directory, string bootId)
     {
         var path = Path.Join(directory, Name);
         if (!File.Exists(path)) return false;
-        var text = File.ReadAllText(path).TrimEnd();
+        var text = File.ReadAllText(path).Split('\n')[0].TrimEnd();
         if (text == Clean) return true;
 
         // A backup that is put back over the file leaves its inode, but sets its time.
@@ -30,9 +32,23 @@ internal static class LmdbMark
         return (text == OpenText(Durable, status) || text == OpenText(bootId, status)) && status.Changed == status.Modified;
     }
 
-    /// <param name="validity">The id of a boot gives the mark of an earlier version.</param>
-    public static void WriteOpen(string directory, string validity = Durable) =>
-        Write(directory, path => OpenText(validity, StatusOf(path)));
+    /// <summary>How often in a row the process has died soon after it opened the rows. A restart of the machine resets it.</summary>
+    public static int CountCrashes(string directory, LmdbOptions options)
+    {
+        var path = Path.Join(directory, Name);
+        return File.ReadAllText(path).TrimEnd().Split('\n') is [_, var boot, var count] && boot == options.BootId
+            && options.Time.GetUtcNow() - File.GetLastWriteTimeUtc(path) < CrashTimeMax && byte.TryParse(count, out var before)
+            ? before + 1
+            : 0;
+    }
+
+    public static void WriteOpen(string directory, LmdbOptions options, int crashes = 0) =>
+        Write(directory, path => $"{OpenText(Durable, StatusOf(path))}\n{options.BootId}\n{crashes}");
+
+    /// <summary>Writes the mark of an earlier version.</summary>
+    public static void WriteOpen(string directory, string bootId) => Write(directory, path => OpenText(bootId, StatusOf(path)));
+
+    public static bool Exists(string directory) => File.Exists(Path.Join(directory, Name));
 
     public static void WriteClean(string directory) => Write(directory, _ => Clean);
 

@@ -11,7 +11,7 @@ namespace Gateway.Replication.Rows;
 /// <param name="Position">The last applied journal entry.</param>
 /// <param name="Count">Number of rows.</param>
 /// <param name="SetHash">Of all rows.</param>
-/// <param name="WholeSince">The first run whose old values were all kept here.</param>
+/// <param name="WholeSince">The first run whose table has all its old values.</param>
 /// <param name="OpenRunBytes">Size of the old values in the open run.</param>
 /// <param name="UncheckedThrough">See <see cref="IRowStore.UncheckedThrough"/>.</param>
 internal readonly record struct LmdbMeta(

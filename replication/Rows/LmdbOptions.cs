@@ -12,7 +12,7 @@ public sealed record LmdbOptions
     public long BufferBytes { get; init; } = 32 << 20;
 
     /// <summary>The changed rows of each write buffer. If they are scattered, its flush needs a page of memory for each.</summary>
-    public int BufferRows { get; init; } = 1 << 16;
+    public int BufferRows { get; init; } = 1 << 15;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

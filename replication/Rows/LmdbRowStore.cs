@@ -34,7 +34,7 @@ public sealed class LmdbRowStore : IRowStore
         _runs = directory.OpenRuns(damage);
         _file = new BufferedFile(environment, _runs, directory.Options);
         _mover = new RunMover(OpenRows, _runs);
-        _history = new LmdbHistory(_transaction, _mover);
+        _history = new LmdbHistory(_transaction, _mover, _runs);
     }
 
     public AppliedPosition Applied { get; private set; }
@@ -128,6 +128,7 @@ public sealed class LmdbRowStore : IRowStore
     {
         Invariant.Holds(!_isPrepared, "A prepared batch must be staged before it is published.");
         if (!_transaction.IsOpen) return;
+        _history.DropMoved();
         _transaction.End(new LmdbMeta(Applied, _count, _setHash, _history.WholeSince, OpenRun.Bytes, UncheckedThrough));
         _history.Committed();
     }
@@ -186,10 +187,9 @@ public sealed class LmdbRowStore : IRowStore
         if (_disposed) return;
         _disposed = true;
         AbortWrite();
-        var isWhole = !_broken && !Damaged.IsCompleted && TryFlush();
+        if (!_broken && !Damaged.IsCompleted) _ = TryFlush();
         Close();
         if (_file.HasFailed) _directory.Distrust();
-        else if (isWhole && !Damaged.IsCompleted) _directory.MarkClean();
         _directory.Dispose();
     }
 

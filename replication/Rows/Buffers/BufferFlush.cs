@@ -10,6 +10,9 @@ internal sealed class BufferFlush(LmdbEnvironment environment, BufferVersion ver
     private const int Deferred = 5;
     private const int Period = 11;
 
+    /// <summary>So many are still in the processor's cache for the second pass.</summary>
+    private const int PassRows = 2048;
+
     private BufferTrees Trees => version.Buffer.Trees;
 
     public void Write(nint transaction)
@@ -30,8 +33,11 @@ internal sealed class BufferFlush(LmdbEnvironment environment, BufferVersion ver
         try
         {
             foreach (var gap in Trees.List(changes.Gaps)) Delete(cursor, Trees.ValueOf(gap), Trees.KeyOf(gap));
-            Put(cursor, changes.Puts, isSecondPass: false);
-            Put(cursor, changes.Puts, isSecondPass: true);
+            foreach (var nodes in Trees.List(changes.Puts).Chunk(PassRows))
+            {
+                Put(cursor, nodes, isSecondPass: false);
+                Put(cursor, nodes, isSecondPass: true);
+            }
         }
         finally
         {
@@ -47,9 +53,9 @@ internal sealed class BufferFlush(LmdbEnvironment environment, BufferVersion ver
             environment.Damage.CheckRead(Lmdb.DeleteAtCursor(cursor, 0), "cursor_del");
     }
 
-    private void Put(nint cursor, int root, bool isSecondPass)
+    private void Put(nint cursor, int[] nodes, bool isSecondPass)
     {
-        foreach (var (at, node) in Trees.List(root).Index())
+        foreach (var (at, node) in nodes.Index())
         {
             var isDeferred = at * Deferred % Period < Deferred;
             if (isDeferred == isSecondPass)

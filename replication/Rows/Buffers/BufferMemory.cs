@@ -7,7 +7,7 @@ namespace Gateway.Replication.Rows.Buffers;
 /// <remarks>One thread adds. Any thread may read what was added before it got a root.</remarks>
 internal sealed class BufferMemory
 {
-    private const int BlockBytes = 256 << 10;
+    private const int BlockBytes = 512 << 10;
     private const int BlockNodes = 8192;
     private const int NodeBytes = 20;
 

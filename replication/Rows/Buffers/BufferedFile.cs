@@ -11,7 +11,10 @@ namespace Gateway.Replication.Rows.Buffers;
 internal sealed class BufferedFile : IDisposable
 {
     /// <summary>A flush begins when the buffer is so full. The rest is for the time that the flush before it may still need.</summary>
-    private const double DueFill = 0.5;
+    private const double DueFill = 0.75;
+
+    /// <summary>No client waits for a flush, so it gives way on a busy processor.</summary>
+    private const int Niceness = 10;
 
     private static readonly TimeSpan FlushPeriod = TimeSpan.FromSeconds(30);
 
@@ -163,6 +166,7 @@ internal sealed class BufferedFile : IDisposable
 
     private void Run()
     {
+        _ = Libc.Nice(Niceness);
         while (WaitForOlder() is { } version)
         {
             var failure = TryWrite(version);

@@ -3,18 +3,18 @@ using Gateway.Replication.Rows.Buffers;
 namespace Gateway.Replication.Rows.History;
 
 /// <summary>
-/// Keeps old values in the rows' file, in the transaction that changes the rows. Each run has a table until the next but three needs it.
-/// By then it is in a file of its own (<see cref="RunMover"/>).
+/// Keeps old values in the rows' file, in the transaction that changes the rows. Each run has a table until it is in a file of its own
+/// (<see cref="RunMover"/>). The next but three waits for that.
 /// </summary>
 /// <remarks>Belongs to the writer of the rows.</remarks>
-internal sealed class LmdbHistory(RowTransaction transaction, RunMover mover)
+internal sealed class LmdbHistory(RowTransaction transaction, RunMover mover, RunFiles files)
 {
     private readonly HistoryRule _rule = new();
     private readonly HistoryRule _markedRule = new();
     private OpenRun _markedRun;
     private bool _hasChangedHistory;
 
-    /// <summary>The first run whose old values were all kept here.</summary>
+    /// <summary>The first run whose table has all its old values.</summary>
     public uint WholeSince { get; private set; }
 
     public OpenRun OpenRun { get; private set; }
@@ -100,6 +100,16 @@ internal sealed class LmdbHistory(RowTransaction transaction, RunMover mover)
     {
         _rule.CopyFrom(_markedRule);
         (OpenRun, HasFullRun) = (_markedRun, false);
+    }
+
+    /// <summary>Drops the tables of runs that are in files. Under load, that is often before they are flushed.</summary>
+    public void DropMoved()
+    {
+        for (var run = Math.Max(Math.Max(1, WholeSince), OldestTable(OpenRun.Number)); run < OpenRun.Number && files.Has(run); run++)
+        {
+            transaction.Clear(TableOf(run));
+            WholeSince = run + 1;
+        }
     }
 
     /// <summary>To be called when the transaction is committed.</summary>

@@ -156,9 +156,11 @@ internal sealed class RunMover : IDisposable
 
     private void DropOld()
     {
-        // The files first: one that is added meanwhile may belong to later rows.
+        // The files first: one that is added meanwhile may belong to later rows. So may those from the open run on, after a crash or a
+        // rebuild. A replay relies on them, and drops their tables.
         var all = _files.All;
-        var first = FindFirst();
+        uint first;
+        using (var rows = _openRows()) first = Math.Min(FirstOf(HistoryRow.Find(rows)), Moment.FindPresent(rows).Run);
         _files.Replace([.. all.Where(file => file.Last < first)], null);
     }
 

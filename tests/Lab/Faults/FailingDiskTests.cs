@@ -43,8 +43,10 @@ public sealed class FailingDiskTests
         await WhileFrozenAsync(owner, async () =>
         {
             await WriteAsync();
-            var next = await _machines.OwnerAsync();
-            Assert.That(next, Is.Not.EqualTo(owner));
+
+            // Changes go on in the write buffers until the probe of the disk has noticed.
+            var next = owner;
+            Assert.That(await Poll.UntilAsync(async () => (next = await _machines.OwnerAsync()) != owner, LabMachines.StepMax), Is.True, () => _machines.Tails);
             await AwaitAlertAsync(second, $"{_machines.DataOf(owner)} hangs");
             await _machines.RunAsync(second, "volume", "move", "files", "--to", LabMachines.NameOf(next == second ? third : second));
             await WriteAsync();

@@ -55,6 +55,27 @@ public sealed class LmdbRowStoreTests(int bufferRows) : RowStoreConformance
     }
 
     [Test]
+    public void Rows_are_set_aside_when_the_process_keeps_dying_but_not_the_machine([Values] bool reboots)
+    {
+        Apply(7, ("a", "1"));
+        Store.Dispose();
+        var (path, counts) = (Path.Join(_directory, "mark"), new List<long>());
+        for (var start = 0; start < 6; start++)
+        {
+            byte[] open;
+            using (var rows = LmdbRowStore.Open(_directory, Options with { BootId = reboots ? $"boot-{start}" : "boot" }))
+            {
+                counts.Add(rows.Count);
+                open = File.ReadAllBytes(path);
+            }
+
+            File.WriteAllBytes(path, open);
+        }
+
+        Assert.That(counts, Is.EqualTo([1, 1, 1, 1, 1, reboots ? 1 : 0]));
+    }
+
+    [Test]
     public void Rows_closed_in_order_survive_the_machine()
     {
         Apply(7, ("a", "1"));
@@ -324,7 +345,7 @@ public sealed class LmdbRowStoreTests(int bufferRows) : RowStoreConformance
     private string CopyAsAfterKill()
     {
         var directory = Copy(_directory);
-        LmdbMark.WriteOpen(directory);
+        LmdbMark.WriteOpen(directory, Options);
         return directory;
     }
 

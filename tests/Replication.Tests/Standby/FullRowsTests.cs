@@ -20,11 +20,20 @@ public sealed class FullRowsTests
         var lost = gateway.Lifecycle.Owned!;
         disk.Fill();
 
+        // A replay may fit a little more into the buffers, and then the volume is served once more.
         var acknowledged = 0;
-        while (await gateway.Server.ExecuteAsync(new TestCluster.PutRow($"k{acknowledged}", Value(acknowledged))) == StoreOutcome.Ok)
-            Assert.That(++acknowledged, Is.LessThan(1000), "so much does not fit");
-        await TestCluster.UntilAsync(() => !gateway.Serves, "its server has ended");
-        await TestCluster.UntilAsync(() => gateway.Status.Waits.Contains("failed: ", StringComparison.Ordinal), "it has tried to go on");
+        await TestCluster.UntilAsync(
+            async () =>
+            {
+                while (gateway.Server.Serving?.Store is { } store
+                    && await store.ExecuteAsync(new TestCluster.PutRow($"k{acknowledged}", Value(acknowledged))) == StoreOutcome.Ok)
+                {
+                    Assert.That(++acknowledged, Is.LessThan(1000), "so much does not fit");
+                }
+
+                return gateway.Status.Waits.Contains("failed: ", StringComparison.Ordinal);
+            },
+            "it has tried to go on", seconds: 120);
         Assert.That(gateway.Status.Waits, Does.Contain("no space for the rows"));
         Assert.That(lost.Status.State, Is.EqualTo("stopped"), "a caller that took the volume just before its rows were closed");
 

@@ -107,6 +107,8 @@ internal sealed class DiskSteps(ClusterLife life)
         var machine = await life.PickAsync(Duty.Owner);
         await life.Office.WhileIdleAsync(async () =>
         {
+            // Changed rows stay in memory for half a minute.
+            await Task.Delay(TimeSpan.FromSeconds(32));
             var contents = life.Office.Ledger.Present.Values.ToList();
             var flipped = machine.Disks.Sum(disk => BitRot.FlipEach(disk.Point, contents));
             life.Tell($"  {flipped} bits");

@@ -5,6 +5,8 @@ namespace Gateway.Lab.Life.Steps;
 /// <summary>Machines are switched off and on, and their clocks are set.</summary>
 internal sealed class PowerSteps(ClusterLife life)
 {
+    private static readonly string[] TornRows = ["they were not closed cleanly", "their file is truncated", "their files are damaged"];
+
     /// <summary>Long enough for the owner's upkeep to act on what it sees.</summary>
     private static readonly TimeSpan Outage = TimeSpan.FromSeconds(25);
 
@@ -27,7 +29,10 @@ internal sealed class PowerSteps(ClusterLife life)
         var machine = await life.PickAsync(Duty.Owner);
         life.Site.PowerOff(machine);
         await life.EndureAsync();
-        life.Site.PowerOn(machine);
+        var process = life.Site.PowerOn(machine);
+        await process.LineAsync("nasgate: ready", LabMachines.StepMax);
+        if (process.Lines.FirstOrDefault(line => TornRows.Any(reason => line.Contains(reason, StringComparison.Ordinal))) is { } rebuild)
+            throw new FindingException($"The rows of {machine} have not survived a power cut: {rebuild}");
     }
 
     private async Task InterruptJobAsync()

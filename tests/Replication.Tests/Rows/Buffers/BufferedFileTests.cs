@@ -37,10 +37,10 @@ public sealed class BufferedFileTests : IDisposable
                 for (var count = 0; count < 9; count++) ApplyMoment(rows, ++flushed);
                 Assert.That(await rows.FlushAsync());
                 for (var lost = 1u; lost <= 2 * boot; lost++) ApplyMoment(rows, flushed + lost);
+                disk.CutPower();
                 rows.Abandon();
             }
 
-            disk.CutPower();
             disk.Remount();
         }
     }
