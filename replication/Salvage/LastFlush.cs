@@ -53,7 +53,7 @@ internal static class LastFlush
         {
             Kind = SliceRecordKind.Discards,
             Segment = segment.Sequence,
-            Offset = segment.End,
+            Offset = segment.NextOffset(isPacked: false),
             DurableEnd = segment.End,
             Count = 1,
         };

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Gateway.Replication.Disks;
 
 namespace Gateway.Replication.Slices;
 
@@ -27,8 +28,8 @@ internal sealed class SliceCompaction(
     {
         foreach (var segment in catalog.Segments)
         {
-            // One that cannot be opened now counts with its whole length.
-            if (!segment.IsSealed || segment.IsUnmeasured || !segment.File.TryHold()) continue;
+            // The index does not say where the records end. One that cannot be opened now counts with its whole length.
+            if (!segment.IsSealed || segment.End == 0 || !segment.File.TryHold()) continue;
             if (segment.Bytes - segment.End > segment.Bytes * UnusedShareMax) SliceWriter.ReleaseUnused(segment);
             segment.HeldBytes = Math.Min(segment.Bytes, segment.File.AllocatedBytes);
             segment.File.EndHold();
@@ -73,7 +74,7 @@ internal sealed class SliceCompaction(
             if (place.State != SliceState.Live || place.Segment != chosen.Sequence || place.Offset != offset) continue;
 
             mayGoOn = TryCopy(id, place);
-            if (mayGoOn) moved += place.RecordBytes;
+            if (mayGoOn) moved += SliceRecord.BytesOf(length);
         }
 
         writer.Flush();
@@ -110,11 +111,8 @@ internal sealed class SliceCompaction(
     private bool TryDelete(SliceSegment segment, List<SliceId> forgotten)
     {
         Invariant.Holds(catalog.UseOf(segment).LiveBytes == 0, "A segment that is deleted has no live slice.");
-        var unread = segment.AsUnread();
-        var scan = new SliceScan(unread);
-        scan.Run();
-        var records = unread.IsSealed ? unread.Records : catalog.SearchRecords(segment);
-        var kept = scan.Discarded.Where(id => catalog.IsDeadOutside(id, segment)).ToList();
+        var (records, discarded) = ReadEmptied(segment);
+        var kept = discarded.Where(id => catalog.IsDeadOutside(id, segment)).ToList();
         if (kept.Count > 0)
         {
             if (!writer.PlaceDiscards(CollectionsMarshal.AsSpan(kept))) return false;
@@ -130,5 +128,22 @@ internal sealed class SliceCompaction(
         choice.Forget(segment);
         reclaim.Close(segment);
         return true;
+    }
+
+    // A discard that cannot be read costs only space: the owner repeats it when it compares the inventory.
+    private (IReadOnlyList<FooterEntry> Records, List<SliceId> Discarded) ReadEmptied(SliceSegment segment)
+    {
+        var unread = segment.AsUnread();
+        var scan = new SliceScan(unread);
+        try
+        {
+            scan.Run();
+        }
+        catch (DiskException)
+        {
+            catalog.NoteFound(1);
+        }
+
+        return (unread.IsSealed ? unread.Records : catalog.SearchRecords(segment), scan.Discarded);
     }
 }

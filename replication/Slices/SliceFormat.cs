@@ -5,7 +5,7 @@ using Gateway.Replication.Checksums;
 namespace Gateway.Replication.Slices;
 
 /// <summary>
-/// Layout of a slice segment, version 1: records on 4 KiB boundaries from offset 0, a footer that lists them when
+/// Layout of a slice segment: records from offset 0, a footer that lists them when
 /// the segment is sealed, and in the last 4 KiB a trailer that finds the footer. All numbers are little-endian.
 /// </summary>
 internal static class SliceFormat
@@ -28,13 +28,16 @@ internal static class SliceFormat
     public static string SegmentName(uint sequence) =>
         string.Create(CultureInfo.InvariantCulture, $"slices-{sequence:x8}.segment");
 
+    /// <summary>An empty file. Versions before 0.8 fail to read it, before they would cut off packed records as torn writes.</summary>
+    public const string GuardName = "slices-00000000.segment";
+
     public const string PartialName = "slices-new.partial";
 
     public const string PartialIndexName = "slices-index.partial";
 
     public static string IndexName(uint number) => string.Create(CultureInfo.InvariantCulture, $"slices-{number:x8}.index");
 
-    public static bool TryParseName(string name, out uint sequence) => TryParse(name, ".segment", out sequence);
+    public static bool TryParseName(string name, out uint sequence) => TryParse(name, ".segment", out sequence) && sequence > 0;
 
     public static bool TryParseIndexName(string name, out uint number) => TryParse(name, ".index", out number);
 

@@ -12,29 +12,33 @@ internal enum SliceState : byte
     Dead = 3,
 }
 
-/// <summary>Where a slice lies: segment, offset in 4 KiB blocks, length and state. 12 bytes.</summary>
+/// <summary>Where a slice lies: segment, offset, length and state. 12 bytes.</summary>
 internal readonly record struct SlicePlace
 {
-    private readonly uint _offsetBlocks;
+    private readonly uint _offset;
     private readonly uint _lengthAndState;
 
     public SlicePlace(uint segment, long offset, int length, SliceState state)
     {
         Segment = segment;
-        _offsetBlocks = (uint)(offset / SliceFormat.BlockBytes);
+        _offset = (uint)offset;
         _lengthAndState = (uint)length << 3 | (uint)state;
     }
 
     public uint Segment { get; }
 
-    public long Offset => (long)_offsetBlocks * SliceFormat.BlockBytes;
+    public long Offset => _offset;
+
+    public int HeaderBytes => SliceRecord.HeaderBytesAt(Offset);
+
+    public long DataOffset => Offset + HeaderBytes;
 
     public int Length => (int)(_lengthAndState >> 3);
 
     public SliceState State => (SliceState)(_lengthAndState & 7);
 
     /// <summary>Bytes of the record in the segment.</summary>
-    public long RecordBytes => SliceRecord.HeaderBytes + SliceFormat.AlignUp(Length);
+    public long RecordBytes => SliceRecord.EndOf(Offset, Length) - Offset;
 
     public SlicePlace As(SliceState state) => new(Segment, Offset, Length, state);
 }

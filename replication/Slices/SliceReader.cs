@@ -52,7 +52,7 @@ internal sealed class SliceReader(SliceCatalog catalog)
             if (place.State == SliceState.Damaged || place.Length != slice.Length) return null;
             if (!blockCrcs.IsEmpty)
             {
-                Span<byte> header = stackalloc byte[SliceRecord.HeaderBytes];
+                Span<byte> header = stackalloc byte[place.HeaderBytes];
                 if (!segment.File.TryReadCached(place.Offset, header)
                     || !TryReadHeader(header, segment, place, slice.Id, out var record))
                 {
@@ -62,7 +62,7 @@ internal sealed class SliceReader(SliceCatalog catalog)
                 SliceRecord.BlockCrcs(header, record.Count).CopyTo(blockCrcs);
             }
 
-            var at = place.Offset + SliceRecord.HeaderBytes + offset;
+            var at = place.DataOffset + offset;
             return segment.File.TryReadCached(at, destination) ? SliceOutcome.Ok : null;
         }
         finally
@@ -80,10 +80,10 @@ internal sealed class SliceReader(SliceCatalog catalog)
         if (segment is null) return new StoredSlice(SliceOutcome.Absent, 0, 0);
         try
         {
-            Span<byte> header = stackalloc byte[SliceRecord.HeaderBytes];
+            Span<byte> header = stackalloc byte[place.HeaderBytes];
             var data = buffer[..place.Length];
             var got = segment.File.ReadMedium(place.Offset, header);
-            var gotData = segment.File.ReadMedium(place.Offset + SliceRecord.HeaderBytes, data);
+            var gotData = segment.File.ReadMedium(place.DataOffset, data);
             var isIntact = got == header.Length && gotData == data.Length
                 && TryReadHeader(header, segment, place, id, out var record) && Matches(header, record, data, 0)
                 && (stored = record.Slice) != default && (volume = record.Volume) == record.Volume;
@@ -131,7 +131,7 @@ internal sealed class SliceReader(SliceCatalog catalog)
         SliceSegment segment, SlicePlace place, SliceRef slice, int offset, Span<byte> destination, Span<uint> blockCrcs,
         bool fromMedium)
     {
-        Span<byte> header = stackalloc byte[SliceRecord.HeaderBytes];
+        Span<byte> header = stackalloc byte[place.HeaderBytes];
         var got = fromMedium ? segment.File.ReadMedium(place.Offset, header) : segment.File.Read(place.Offset, header);
         if (got != header.Length || !TryReadHeader(header, segment, place, slice.Id, out var record)
             || record.Slice != slice)
@@ -139,7 +139,7 @@ internal sealed class SliceReader(SliceCatalog catalog)
             return false;
         }
 
-        var at = place.Offset + SliceRecord.HeaderBytes + offset;
+        var at = place.DataOffset + offset;
         got = fromMedium ? segment.File.ReadMedium(at, destination) : segment.File.Read(at, destination);
         if (got != destination.Length || !Matches(header, record, destination, offset / SliceLimits.BlockBytes))
             return false;

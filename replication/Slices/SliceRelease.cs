@@ -38,6 +38,7 @@ internal sealed class SliceRelease(SliceCatalog catalog, SliceReclaim reclaim, i
         {
             var id = _queue.Dequeue();
             if (catalog.FindDead(id, out var place) is not { } segment || place.Length < bytesMin) continue;
+            if (SliceRecord.IsPackedAt(place.Offset)) continue;
 
             // With footer and end mark on the medium, no start takes bytes that are missing in a record for a torn write.
             if (segment is not { IsFinal: true, HasEndMark: true })
@@ -47,7 +48,7 @@ internal sealed class SliceRelease(SliceCatalog catalog, SliceReclaim reclaim, i
                 continue;
             }
 
-            reclaim.MakeHole(segment, place.Offset + SliceRecord.HeaderBytes, SliceFormat.AlignUp(place.Length));
+            reclaim.MakeHole(segment, place.DataOffset, SliceFormat.AlignUp(place.Length));
         }
 
         return _queue.Count < queued;

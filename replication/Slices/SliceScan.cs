@@ -11,8 +11,8 @@ namespace Gateway.Replication.Slices;
 /// <param name="readsAll">Reads all data of a segment without a footer.</param>
 internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
 {
-    /// <summary>Records of discards lie side by side, thousands of them when many files are removed.</summary>
-    private const int DiscardsReadBytes = 64 << 10;
+    /// <summary>Packed records and those of discards lie side by side, often thousands of them.</summary>
+    private const int RunReadBytes = 64 << 10;
 
     private long _headersOffset;
     private int _headersBytes;
@@ -21,7 +21,7 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
     // Most segments have a footer and no discards.
     private byte[] Data => field ??= GC.AllocateUninitializedArray<byte>((int)Math.Min(1 << 20, segment.Bytes));
 
-    private byte[] Headers => field ??= GC.AllocateUninitializedArray<byte>(DiscardsReadBytes);
+    private byte[] Headers => field ??= GC.AllocateUninitializedArray<byte>(RunReadBytes);
 
     public List<(SliceId Id, SlicePlace Place)> Slices { get; } = [];
 
@@ -46,7 +46,7 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
         foreach (var record in found)
         {
             if (record.Offset < segment.End) continue; // Inside the data of another record.
-            if (record.Offset > segment.End)
+            if (!MayFollow(segment.End, record.Offset))
             {
                 if (segment.End >= provenEnd) break;
                 LostRecords++;
@@ -70,7 +70,7 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
     /// <summary>The ids a record of discards names.</summary>
     private void ReadDiscards(long offset)
     {
-        var header = ReadHeader(offset, DiscardsReadBytes);
+        var header = ReadHeader(offset, RunReadBytes);
         if (!SliceRecord.TryRead(header, segment.Sequence, offset, out var record))
         {
             LostRecords++;
@@ -85,7 +85,7 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
     {
         if (offset < _headersOffset || offset + SliceRecord.HeaderBytes > _headersOffset + _headersBytes)
         {
-            var bytes = (int)Math.Min(bytesMax, segment.Bytes - offset);
+            var bytes = (int)Math.Clamp(segment.Bytes - offset, 0, bytesMax);
             (_headersOffset, _headersBytes) = (offset, segment.File.ReadMedium(offset, Headers.AsSpan(0, bytes)));
             if (_headersBytes < SliceRecord.HeaderBytes) return default;
         }
@@ -118,7 +118,7 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
             var length = BinaryPrimitives.ReadInt32LittleEndian(entry[24..]);
             var isDamaged = BinaryPrimitives.ReadInt32LittleEndian(entry[28..]) != 0;
             segment.AddRecord(recordOffset, id, length);
-            segment.HasEndMark = offset > recordOffset + SliceRecord.BytesOf(length);
+            segment.HasEndMark = offset > SliceRecord.EndOf(recordOffset, length);
             if (length > 0) Add(id, recordOffset, length, isDamaged);
         }
 
@@ -128,21 +128,42 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
     private void Add(SliceId id, long offset, int length, bool isDamaged) =>
         Slices.Add((id, new SlicePlace(segment.Sequence, offset, length, isDamaged ? SliceState.Damaged : SliceState.Live)));
 
-    /// <summary>Each record shows where the next one begins. Behind the last, every intact header on the grid is looked for.</summary>
+    /// <summary>Each record shows where the next one begins. Behind the last, every intact header is looked for.</summary>
     public List<SliceRecord> FindRecords()
     {
         var found = new List<SliceRecord>();
         var readBytes = SliceRecord.HeaderBytes;
-        while (_usedEnd < segment.Bytes
-            && SliceRecord.TryRead(ReadHeader(_usedEnd, readBytes), segment.Sequence, _usedEnd, out var record))
+        while (TryReadNext(readBytes, out var record))
         {
             found.Add(record);
             _usedEnd = record.End;
-            readBytes = record.Kind == SliceRecordKind.Discards ? DiscardsReadBytes : SliceRecord.HeaderBytes;
+            var isSmall = record.Kind == SliceRecordKind.Discards || SliceRecord.IsPackedAt(record.Offset);
+            readBytes = isSmall ? RunReadBytes : SliceRecord.HeaderBytes;
         }
 
         FindBehind(_usedEnd, found);
         return found;
+    }
+
+    private static bool MayFollow(long end, long offset) => offset == SliceRecord.PackedOffsetBehind(end)
+        || offset == SliceFormat.AlignUp(end) || offset == SliceRecord.PackedOffsetBehind(SliceFormat.AlignUp(end));
+
+    // The rest of a block is skipped only if it is empty. Behind a damaged header, it may hold further records.
+    private bool TryReadNext(int readBytes, out SliceRecord record)
+    {
+        var next = SliceFormat.AlignUp(_usedEnd);
+        return TryReadAt(_usedEnd, readBytes, out record)
+            || (ReadHeader(_usedEnd, readBytes) is { IsEmpty: false } rest && !rest[..(int)(next - _usedEnd)].ContainsAnyExcept((byte)0)
+                && TryReadAt(next, readBytes, out record));
+    }
+
+    // In either form.
+    private bool TryReadAt(long end, int readBytes, out SliceRecord record)
+    {
+        var packed = SliceRecord.PackedOffsetBehind(end);
+        var bytes = ReadHeader(end, readBytes);
+        return SliceRecord.TryRead(bytes, segment.Sequence, end, out record)
+            || (!bytes.IsEmpty && SliceRecord.TryRead(bytes[(int)(packed - end)..], segment.Sequence, packed, out record));
     }
 
     private void FindBehind(long end, List<SliceRecord> found)
@@ -150,19 +171,16 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
         // Most of it was allocated and never written.
         for (var at = FindWritten(end); at < segment.Bytes; at = FindWritten(at + Data.Length))
         {
-            var count = segment.File.ReadMedium(at, Data.AsSpan(0, (int)Math.Min(Data.Length, segment.Bytes - at)));
-            for (var block = 0; block + SliceFormat.BlockBytes <= count; block += SliceFormat.BlockBytes)
+            var bytes = Data.AsSpan(0, segment.File.ReadMedium(at, Data.AsSpan(0, (int)Math.Min(Data.Length, segment.Bytes - at))));
+            if (bytes.LastIndexOfAnyExcept((byte)0) is >= 0 and var last) _usedEnd = at + last + 1;
+            for (var from = 0; bytes[from..].IndexOf(SliceRecord.Magic) is >= 0 and var hit; from += hit + 1)
             {
-                var bytes = Data.AsSpan(block, SliceFormat.BlockBytes);
-                if (bytes.IndexOfAnyExcept((byte)0) < 0) continue;
-
-                _usedEnd = at + block + SliceFormat.BlockBytes;
-                if (SliceRecord.TryRead(bytes, segment.Sequence, at + block, out var record)) found.Add(record);
+                var offset = at + from + hit;
+                if (SliceRecord.TryRead(ReadHeader(offset, RunReadBytes), segment.Sequence, offset, out var record)) found.Add(record);
             }
         }
     }
 
-    // On the grid.
     private long FindWritten(long offset) =>
         offset >= segment.Bytes ? offset : Math.Max(offset, segment.File.FindWritten(offset) & -SliceFormat.BlockBytes);
 
@@ -193,7 +211,7 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
         {
             var at = block * SliceLimits.BlockBytes;
             var bytes = Data.AsSpan(0, Math.Min(SliceLimits.BlockBytes, record.Slice.Length - at));
-            if (segment.File.ReadMedium(record.Offset + SliceRecord.HeaderBytes + at, bytes) < bytes.Length
+            if (segment.File.ReadMedium(record.Offset + SliceRecord.HeaderBytesAt(record.Offset) + at, bytes) < bytes.Length
                 || Crc32C.Compute(bytes) != crcs[block])
             {
                 return false;

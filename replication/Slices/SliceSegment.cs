@@ -24,7 +24,7 @@ internal sealed class SliceSegment(uint sequence, CachedFile file, long bytes)
 
     public long Bytes { get; } = bytes;
 
-    /// <summary>Where the next record goes, or where the records end.</summary>
+    /// <summary>Where the records end.</summary>
     public long End { get; set; }
 
     public long DurableEnd { get; set; }
@@ -83,6 +83,10 @@ internal sealed class SliceSegment(uint sequence, CachedFile file, long bytes)
     /// <summary>The same file without what is known of it, for another <see cref="SliceScan"/>.</summary>
     public SliceSegment AsUnread() => new(Sequence, File, Bytes);
 
+    /// <summary>Where the next record goes. Never into a block that was flushed: a torn write would harm what is acknowledged.</summary>
+    public long NextOffset(bool isPacked) =>
+        isPacked ? SliceRecord.PackedOffsetBehind(End > DurableEnd ? End : SliceFormat.AlignUp(End)) : SliceFormat.AlignUp(End);
+
     /// <summary>Space for one more record, its footer entry, and what ends a segment.</summary>
     public bool HasSpaceFor(long recordBytes) => HasSpaceForEnd(recordBytes, Records.Count + 1);
 
@@ -90,7 +94,7 @@ internal sealed class SliceSegment(uint sequence, CachedFile file, long bytes)
     public bool HasSpaceForEnd() => HasSpaceForEnd(0, Records.Count);
 
     private bool HasSpaceForEnd(long recordBytes, long records) =>
-        End + recordBytes + SliceRecord.HeaderBytes + SliceFormat.AlignUp(records * SliceFormat.FooterEntryBytes)
+        SliceFormat.AlignUp(End) + recordBytes + SliceRecord.HeaderBytes + SliceFormat.AlignUp(records * SliceFormat.FooterEntryBytes)
             + SliceFormat.BlockBytes <= Bytes;
 
     /// <summary>Any thread.</summary>

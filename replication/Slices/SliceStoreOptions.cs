@@ -22,6 +22,9 @@ public sealed record SliceStoreOptions
     /// <summary>A sealed segment with a larger share of dead bytes is rewritten.</summary>
     public double DeadShareMax { get; init; } = 0.4;
 
+    /// <summary>Slices up to this length share blocks of the disk. Their header has space for one checksum.</summary>
+    public int PackedBytesMax { get; init; } = SliceLimits.BlockBytes - 1;
+
     /// <summary>Slices taken into one group at most, so that the first does not wait for too many others.</summary>
     public int GroupBytesMax { get; init; } = 32 << 20;
 

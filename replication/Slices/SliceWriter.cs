@@ -16,10 +16,12 @@ namespace Gateway.Replication.Slices;
 internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCatalog catalog, SegmentIndex index)
 {
     private readonly byte[] _header = new byte[SliceRecord.HeaderBytes];
+    private readonly byte[] _packed = new byte[SliceRecord.PackedHeaderBytes + SliceLimits.BlockBytes];
     private readonly uint[] _crcs = new uint[SliceLimits.BytesMax / SliceLimits.BlockBytes];
     private readonly List<SliceSegment> _touched = [];
     private SliceSegment? _active;
     private uint _nextSequence = 1;
+    private bool _isGuarded;
 
     /// <summary>Takes over the open segment found at start.</summary>
     public void Resume(SliceSegment? open, uint nextSequence)
@@ -37,8 +39,8 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         get
         {
             var free = disk.Space.AvailableBytes - options.ReserveBytes;
-            var least = options.SegmentBytesIn(0);
-            var open = _active is { IsSealed: false } active ? active.Bytes - active.End - 3 * SliceFormat.BlockBytes : 0;
+            var (least, ending) = (options.SegmentBytesIn(0), 3 * SliceFormat.BlockBytes);
+            var open = _active is { IsSealed: false } active ? active.Bytes - active.End - active.FooterBytes - ending : 0;
             return new SliceSpace(free < 0 ? free : free / least * least, Math.Max(0, open));
         }
     }
@@ -57,28 +59,22 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
             Crc32CSum.JoinBlocks(_crcs.AsSpan(0, blocks), SliceLimits.BlockBytes, data.Length) == slice.Crc32C,
             "A slice that arrives at the disk matches its checksum.");
 
-        var recordBytes = SliceRecord.HeaderBytes + SliceFormat.AlignUp(data.Length);
-        if (MakeRoom(recordBytes, mayUseReserve) is not SliceOutcome.Ok and var refusal) return refusal;
+        if (MakeRoom(SliceRecord.BytesOf(data.Length), mayUseReserve) is not SliceOutcome.Ok and var refusal) return refusal;
 
         var active = _active!;
         var record = new SliceRecord
         {
             Kind = SliceRecordKind.Slice,
             Segment = active.Sequence,
-            Offset = active.End,
+            Offset = active.NextOffset(isPacked: data.Length <= options.PackedBytesMax && TryGuard()),
             DurableEnd = active.DurableEnd,
             Volume = volume,
             Slice = slice,
             Count = blocks,
         };
-        record.Write(_header, MemoryMarshal.AsBytes(_crcs.AsSpan(0, blocks)));
-        active.File.Write(record.Offset, _header);
-        active.File.Write(record.Offset + SliceRecord.HeaderBytes, data);
-
-        // The medium works on this slice while the next ones of the group are checked and copied.
-        active.File.StartWriteback(record.Offset, recordBytes);
+        WriteSlice(active.File, record, data);
         place = new SlicePlace(active.Sequence, record.Offset, data.Length, SliceState.Live);
-        Advance(active, record.End, slice.Id, data.Length);
+        Advance(active, record);
         return SliceOutcome.Ok;
     }
 
@@ -90,7 +86,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
             if (MakeRoom(SliceRecord.HeaderBytes, mayUseReserve: true) != SliceOutcome.Ok) return false;
 
             var count = Math.Min(ids.Length, SliceRecord.DiscardsMax);
-            Advance(_active!, WriteDiscards(_active!, ids[..count]), default, 0);
+            Advance(_active!, WriteDiscards(_active!, ids[..count]));
             ids = ids[count..];
         }
 
@@ -130,7 +126,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
 
         // One that an older version filled may have no space.
         segment.HasEndMark = segment.HasSpaceForEnd();
-        if (segment.HasEndMark) segment.End = WriteDiscards(segment, [SliceFormat.EndMark]);
+        if (segment.HasEndMark) segment.End = WriteDiscards(segment, [SliceFormat.EndMark]).End;
         var footer = new byte[segment.FooterBytes];
         for (var i = 0; i < segment.Records.Count; i++)
         {
@@ -159,6 +155,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
     /// <summary>Gives back what a sealed segment has between footer and trailer.</summary>
     public static void ReleaseUnused(SliceSegment segment)
     {
+        Invariant.Holds(segment.End > 0 || segment.LiveBytes == 0, "The end of a segment is known before the space behind it is released.");
         var footerEnd = segment.End + SliceFormat.AlignUp(segment.FooterBytes);
         var unused = segment.Bytes - SliceFormat.BlockBytes - footerEnd;
         if (unused > 0 && segment.File.TryRelease(footerEnd, unused)) segment.HeldBytes = segment.Bytes - unused;
@@ -176,8 +173,42 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
     /// <summary>Asks the file system to count the space of deleted segments as free.</summary>
     public void CountDeleted() => disk.CountDeleted();
 
-    // Where the record ends.
-    private long WriteDiscards(SliceSegment segment, ReadOnlySpan<SliceId> ids)
+    private bool TryGuard()
+    {
+        if (_isGuarded) return true;
+        try
+        {
+            if (!disk.Exists(SliceFormat.GuardName)) disk.Create(SliceFormat.GuardName).Dispose();
+        }
+        catch (DiskException e) when (e.Fault is DiskFault.Full or DiskFault.TooManyFiles)
+        {
+            return false;
+        }
+
+        disk.SyncDirectory();
+        return _isGuarded = true;
+    }
+
+    private void WriteSlice(CachedFile file, in SliceRecord record, ReadOnlySpan<byte> data)
+    {
+        var crcs = MemoryMarshal.AsBytes(_crcs.AsSpan(0, record.Count));
+        if (SliceRecord.IsPackedAt(record.Offset))
+        {
+            record.Write(_packed, crcs);
+            data.CopyTo(_packed.AsSpan(SliceRecord.PackedHeaderBytes));
+            file.Write(record.Offset, _packed.AsSpan(0, SliceRecord.PackedHeaderBytes + data.Length));
+            return;
+        }
+
+        record.Write(_header, crcs);
+        file.Write(record.Offset, _header);
+        file.Write(record.Offset + SliceRecord.HeaderBytes, data);
+
+        // The medium works on this slice while the next ones of the group are checked and copied.
+        file.StartWriteback(record.Offset, record.End - record.Offset);
+    }
+
+    private SliceRecord WriteDiscards(SliceSegment segment, ReadOnlySpan<SliceId> ids)
     {
         var array = new byte[ids.Length * SliceId.Bytes];
         for (var i = 0; i < ids.Length; i++) SliceRecord.WriteDiscardedId(array, i, ids[i]);
@@ -185,19 +216,19 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         {
             Kind = SliceRecordKind.Discards,
             Segment = segment.Sequence,
-            Offset = segment.End,
+            Offset = segment.NextOffset(isPacked: false),
             DurableEnd = segment.DurableEnd,
             Count = ids.Length,
         };
         record.Write(_header, array);
         segment.File.Write(record.Offset, _header);
-        return record.End;
+        return record;
     }
 
-    private void Advance(SliceSegment active, long end, SliceId id, int length)
+    private void Advance(SliceSegment active, in SliceRecord record)
     {
-        active.AddRecord(active.End, id, length);
-        active.End = end;
+        active.AddRecord(record.Offset, record.Slice.Id, record.Slice.Length);
+        active.End = record.End;
         Touch(active);
     }
 

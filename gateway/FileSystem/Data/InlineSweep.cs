@@ -1,5 +1,6 @@
 using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Tables;
+using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Data;
@@ -40,9 +41,10 @@ internal sealed class InlineSweep(
             _next = number + 1;
             if (!InodeRows.TryGet(rows, number, out var inode)) continue;
             _sweptBytes += (long)inode.InlineBytes;
-            var id = new InodeId(number, inode.Generation);
-            if (IsQuiet(number, inode, now)) due.Add(new DueFile(id, Merges: true));
-            else if (HasMuch(inode)) due.Add(new DueFile(id, Churn.FindMergeBytes(rows, number, inode) >= Churn.MergeBytesMax(inode)));
+            var file = new DueFile(new InodeId(number, inode.Generation), (int)Math.Min(inode.Used, SliceLimits.BytesMax), Merges: true);
+            if (IsQuiet(number, inode, now)) due.Add(file);
+            else if (HasMuch(inode))
+                due.Add(file with { Merges = Churn.FindMergeBytes(rows, number, inode) >= Churn.MergeBytesMax(inode) });
         }
 
         Volatile.Write(ref _inlineBytes, Math.Max(_inlineBytes, _sweptBytes));
@@ -65,5 +67,6 @@ internal sealed class InlineSweep(
 }
 
 /// <param name="Inode">The file to settle.</param>
+/// <param name="PassBytes">The most that one pass holds in memory.</param>
 /// <param name="Merges">True to merge small extents too. Otherwise only inline data moves.</param>
-internal readonly record struct DueFile(InodeId Inode, bool Merges);
+internal readonly record struct DueFile(InodeId Inode, int PassBytes, bool Merges);

@@ -1,5 +1,6 @@
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Tables;
+using Gateway.Replication;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
@@ -7,10 +8,10 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Data;
 
 /// <summary>
-/// The part of a file that goes into one new slice: runs of adjacent extents, <paramref name="Bytes"/> in total. <paramref name="Next"/> is
-/// where the next pass begins, 0 at the end of the file.
+/// The part of a file that goes into one new slice: runs of adjacent extents. <paramref name="Buffer"/> has the inline bytes in their
+/// places. <paramref name="Next"/> is where the next pass begins, 0 at the end of the file.
 /// </summary>
-internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int Bytes, long Next)
+internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, byte[] Buffer, long Next)
 {
     private const int ExtentsMax = Relocation.ExtentsMax;
 
@@ -50,14 +51,25 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int
 
     /// <summary>Chooses runs from an offset on, copying inline bytes while the snapshot is open.</summary>
     /// <param name="budget">For merging small extents of slices. Without it, only inline data moves.</param>
-    public static SettlePass Plan(IVolumeStore store, InodeId inode, long from, MergeBudget? budget, byte[] bytes)
+    /// <param name="buffers">The caller returns the buffer to it.</param>
+    public static SettlePass Plan(IVolumeStore store, InodeId inode, long from, MergeBudget? budget, BufferPool buffers)
     {
         using var rows = store.OpenSnapshot();
-        if (!InodeRows.TryGet(rows, inode, out _)) return new SettlePass([], 0, 0);
-
         var extents = new List<Extent>();
-        ExtentRows.Collect(rows, inode.Number, from, long.MaxValue, ExtentsMax, extents);
-        var next = extents.Count == ExtentsMax ? extents[^1].End : 0;
+        if (InodeRows.TryGet(rows, inode, out _)) ExtentRows.Collect(rows, inode.Number, from, long.MaxValue, ExtentsMax, extents);
+        var (runs, next) = Choose(extents, budget);
+        var (buffer, filled) = (buffers.Rent(runs.Sum(run => run.Bytes)), 0);
+        foreach (var extent in runs.SelectMany(run => run.Extents))
+        {
+            if (extent.IsInline) CopyInline(rows, inode.Number, extent, buffer.AsSpan(filled));
+            filled += extent.Length;
+        }
+
+        return new SettlePass(runs, buffer, next);
+    }
+
+    private static (List<RelocatedRun> Runs, long Next) Choose(List<Extent> extents, MergeBudget? budget)
+    {
         var runs = new List<RelocatedRun>();
         var (filled, nextTry) = (0, 0);
         for (var i = 0; i < extents.Count;)
@@ -68,23 +80,16 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int
             if (count == 0)
             {
                 // The slice is full: the next pass begins here.
-                if (extents[i].IsInline || budget is not null && space < SmallExtentBytes)
-                    return new SettlePass(runs, filled, extents[i].Start);
+                if (extents[i].IsInline || budget is not null && space < SmallExtentBytes) return (runs, extents[i].Start);
                 i++;
                 continue;
             }
 
-            var run = extents.GetRange(i, count);
-            i += count;
-            runs.Add(new RelocatedRun(run, filled));
-            foreach (var extent in run)
-            {
-                if (extent.IsInline) CopyInline(rows, inode.Number, extent, bytes.AsSpan(filled));
-                filled += extent.Length;
-            }
+            runs.Add(new RelocatedRun(extents.GetRange(i, count), filled));
+            (i, filled) = (i + count, filled + runs[^1].Bytes);
         }
 
-        return new SettlePass(runs, filled, next);
+        return (runs, extents.Count == ExtentsMax ? extents[^1].End : 0);
     }
 
     /// <param name="nextTry">Of a run that costs too much, shorter and shorter ends are tried.</param>

@@ -13,14 +13,16 @@ namespace Gateway.FileSystem.Data;
 /// <remarks>A merge rewrites far more bytes than were written, so it has a budget, which small writes earn.</remarks>
 internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeProvider clock, DirtyFiles dirty)
 {
-    private const int FilesAtOnceMax = 4;
+    /// <summary>Their slices share a flush. A link takes 512 requests, and clients and heal need the rest.</summary>
+    private const int FilesAtOnceMax = 128;
+    private const int BytesAtOnceMax = 4 * SliceLimits.BytesMax;
     private const int SuggestedMax = 1024;
 
     private readonly ConcurrentDictionary<InodeId, long> _suggested = new();
     private readonly ConcurrentDictionary<InodeId, bool> _merging = new();
     private readonly InlineSweep _sweep = new(store, options, clock, dirty);
 
-    // One buffer is kept for the next round. The others of a busy round are dropped.
+    // As much as one slice is kept for the next round. The other buffers of a busy round are dropped.
     private readonly BufferPool _buffers = new(SliceLimits.BytesMax, SliceLimits.BytesMax);
 
     /// <summary>False when the rows hold so much file content that small writes should go into slices too.</summary>
@@ -32,12 +34,14 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
         foreach (var (inode, since) in _suggested)
         {
             if (clock.GetElapsedTime(since) < options.SettleIdle || dirty.IsBuffered(inode.Number)) continue;
-            if (_suggested.TryRemove(inode, out _)) due.Add(new DueFile(inode, Merges: true));
+            if (_suggested.TryRemove(inode, out _)) due.Add(new DueFile(inode, SliceLimits.BytesMax, Merges: true));
         }
 
-        for (var i = 0; i < due.Count && !cancellation.IsCancellationRequested; i += FilesAtOnceMax)
+        for (var at = 0; at < due.Count && !cancellation.IsCancellationRequested;)
         {
-            var together = due.Skip(i).Take(FilesAtOnceMax).Select(file => SettleAsync(file, cancellation));
+            var together = new List<Task>();
+            for (var bytes = 0; at < due.Count && together.Count < FilesAtOnceMax && bytes < BytesAtOnceMax; bytes += due[at++].PassBytes)
+                together.Add(SettleAsync(due[at], cancellation));
             await Task.WhenAll(together);
         }
     }
@@ -56,20 +60,20 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
     {
         if (file.Merges && !_merging.TryAdd(file.Inode, true)) return;
 
-        var bytes = _buffers.Rent(SliceLimits.BytesMax);
         try
         {
             var budget = file.Merges ? SettlePass.FindBudget(store, file.Inode, cancellation) : null;
             for (long from = 0; !cancellation.IsCancellationRequested;)
             {
-                (var runs, _, from) = SettlePass.Plan(store, file.Inode, from, budget, bytes);
-                if (runs.Count > 0 && await new Relocation(store, file.Inode, runs).RunAsync(bytes, cancellation) != StoreOutcome.Ok) break;
-                if (from == 0) break;
+                (var runs, var buffer, from) = SettlePass.Plan(store, file.Inode, from, budget, _buffers);
+                var isDone = runs.Count == 0
+                    || await new Relocation(store, file.Inode, runs).RunAsync(buffer, cancellation) == StoreOutcome.Ok;
+                _buffers.Return(buffer);
+                if (!isDone || from == 0) break;
             }
         }
         finally
         {
-            _buffers.Return(bytes);
             if (file.Merges) _merging.TryRemove(file.Inode, out _);
         }
     }

@@ -112,7 +112,7 @@ public sealed class RecoverFromTests : DisasterFixture
         var read = mounted.Read(mounted.Lookup(mounted.Root, "rot").Handle, 0, 65_536);
         Assert.That(read.Content.ToArray(), Is.EqualTo(content[..65_536]));
 
-        string Segment() => Directory.GetFiles(Path.Combine(Data, "node1"), "slices-*.segment", SearchOption.AllDirectories).Single();
+        string Segment() => Directory.GetFiles(Path.Combine(Data, "node1"), "slices-00000001.segment", SearchOption.AllDirectories).Single();
     }
 
     [Test]

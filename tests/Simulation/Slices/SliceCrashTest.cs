@@ -7,14 +7,14 @@ namespace Gateway.Simulation.Slices;
 public sealed class SliceCrashTest
 {
     [Test]
-    public void A_crash_loses_no_acknowledged_slice_and_reports_no_damage()
+    public void A_crash_loses_no_acknowledged_slice_and_reports_no_damage([Values] bool packs)
     {
         var states = 0;
         for (var seed = 0; seed < 24; seed++)
         {
             var random = new Random(seed);
             var disk = new SimulatedDisk(seed);
-            var store = new SteppedStore(disk);
+            var store = new SteppedStore(disk, packs ? SteppedStore.Mixed : null);
             HashSet<ulong> acknowledged = [];
             HashSet<ulong> discarded = [];
             disk.BeforeChange = at =>
@@ -122,16 +122,16 @@ public sealed class SliceCrashTest
     }
 
     [Test]
-    public void Slices_beside_released_ones_are_found_without_a_footer()
+    public void Slices_beside_released_ones_are_found_without_a_footer([Values] bool packs)
     {
         var disk = new SimulatedDisk(5);
-        var store = new SteppedStore(disk);
+        var store = new SteppedStore(disk, packs ? SteppedStore.Mixed : null);
         for (ulong i = 1; i <= 12; i++) store.Write([2 * i - 1, 2 * i]);
         store.Loop.Discard(Enumerable.Range(1, 24).Where(i => i % 3 == 0).Select(i => SteppedStore.Id((ulong)i)).ToArray());
         store.Loop.Commit([]);
         store.Release();
         disk.Crash();
-        foreach (var name in disk.List()) disk.Rot(name, SteppedStore.Options.SegmentBytes - SliceFormat.BlockBytes);
+        foreach (var name in disk.List().Except([SliceFormat.GuardName])) disk.Rot(name, SteppedStore.Options.SegmentBytes - SliceFormat.BlockBytes);
 
         var recovered = new SteppedStore(disk);
         Assert.That(recovered.Catalog.DamageFound, Is.Zero);

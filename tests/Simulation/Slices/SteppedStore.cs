@@ -8,7 +8,10 @@ namespace Gateway.Simulation.Slices;
 internal sealed class SteppedStore
 {
     public static readonly SliceStoreOptions Options =
-        new() { SegmentBytes = 64 << 10, ReserveBytes = 0, Files = new(2), UnindexedMax = 2, IndexFileBytes = 512 };
+        new() { SegmentBytes = 64 << 10, ReserveBytes = 0, Files = new(2), UnindexedMax = 2, IndexFileBytes = 512, PackedBytesMax = 0 };
+
+    /// <summary>Two slices of three are packed.</summary>
+    public static readonly SliceStoreOptions Mixed = Options with { PackedBytesMax = 6000 };
 
     private readonly SegmentIndex _index;
     private readonly SliceReader _reader;
@@ -34,6 +37,8 @@ internal sealed class SteppedStore
     public SliceCommitLoop Loop { get; }
 
     public static SliceId Id(ulong sequence) => new(2, sequence);
+
+    public static int LengthOf(ulong sequence) => 1 + (int)(sequence * 1237 % 9000);
 
     public void Write(ulong[] sequences)
     {
@@ -107,7 +112,7 @@ internal sealed class SteppedStore
 
     private static byte[] Content(ulong sequence)
     {
-        var bytes = new byte[1 + (int)(sequence * 1237 % 9000)];
+        var bytes = new byte[LengthOf(sequence)];
         new Random((int)sequence).NextBytes(bytes);
         return bytes;
     }

@@ -141,8 +141,7 @@ public sealed class SettlerTests : TreeFixture
         var content = new byte[8 * Block];
         var file = await CreateAsync(Tree.Root, "f");
         await OverwriteAsync(file, content, Enumerable.Range(0, 8));
-        var copied = new byte[4 << 20];
-        var pass = SettlePass.Plan(Store, file, 0, budget: null, copied);
+        var pass = SettlePass.Plan(Store, file, 0, budget: null, new Replication.BufferPool(4 << 20, 0));
         Assert.That(pass.Runs, Has.Count.EqualTo(1));
 
         // One block is written again, and another one is overwritten in part.
@@ -150,7 +149,7 @@ public sealed class SettlerTests : TreeFixture
         var patch = Pattern(77, 100);
         patch.CopyTo(content, (5 * Block) + 50);
         await WriteAsync(file, (5 * Block) + 50, patch);
-        var written = await Store.WriteSliceAsync(copied.AsMemory(0, pass.Bytes));
+        var written = await Store.WriteSliceAsync(pass.Buffer.AsMemory(0, pass.Runs[0].Bytes));
         var move = new RelocateMutation(file, pass.Runs, written.Slice);
         Assert.That(await Store.ExecuteAsync(move), Is.EqualTo(StoreOutcome.Ok));
 
