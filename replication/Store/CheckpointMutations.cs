@@ -39,10 +39,10 @@ internal sealed class RecordCheckpoint(Checkpoint manifest, IReadOnlyList<Sliced
     }
 }
 
-/// <summary>Forgets all checkpoints but the two newest, and the slices that these do not use.</summary>
-internal sealed class ForgetCheckpoints : SystemMutation
+/// <summary>Forgets all checkpoints but the newest ones, and the slices that these do not use.</summary>
+internal sealed class ForgetCheckpoints(int kept = ForgetCheckpoints.Kept) : SystemMutation
 {
-    /// <summary>Always two generations, so that a damaged newest one costs replay and not the volume.</summary>
+    /// <summary>Two generations, so that a damaged newest one costs replay and not the volume.</summary>
     public const int Kept = 2;
 
     /// <summary>Index of the oldest checkpoint kept; 0 as long as there are not two.</summary>
@@ -51,9 +51,9 @@ internal sealed class ForgetCheckpoints : SystemMutation
     public override void Execute(MutationContext context)
     {
         var manifests = Checkpoint.ReadAll(context);
-        if (manifests.Count < Kept) return;
-        OldestKept = manifests[^Kept].Position.Index;
-        var (gone, used) = (manifests[..^Kept], manifests[^Kept..].SelectMany(one => one.AllSlices));
+        if (manifests.Count < kept) return;
+        OldestKept = manifests[^kept].Position.Index;
+        var (gone, used) = (manifests[..^kept], manifests[^kept..].SelectMany(one => one.AllSlices));
         foreach (var slice in gone.SelectMany(one => one.AllSlices).Except(used)) context.Discard(slice);
         foreach (var manifest in gone) context.Delete(SystemRows.CheckpointKey(manifest.Position.Index));
     }

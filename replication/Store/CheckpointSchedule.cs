@@ -29,15 +29,20 @@ internal sealed class CheckpointSchedule(
     /// <summary>This many make a long pause: half a minute.</summary>
     private const int LongPauseTicks = 60;
 
+    /// <summary>After so many retries, ten seconds apart, no space is on its way back any more.</summary>
+    private const int PatientRetries = 2;
+
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
     private volatile Task _running = Task.CompletedTask;
     private long _dueAt = -1;
     private long _journalBytes;
     private int _quietTicks;
+    private int _retries;
     private volatile Checkpoint? _last;
     private volatile Checkpoint? _beforeLast;
     private volatile bool _failed;
+    private volatile bool _expectsDelta;
 
     /// <summary>Adding up the slices of the last checkpoint would take too long for each commit.</summary>
     private long _lastBytes;
@@ -97,7 +102,9 @@ internal sealed class CheckpointSchedule(
     /// </summary>
     public void Retry()
     {
-        if (_failed) _ = RunAsync();
+        if (!_failed || !_running.IsCompleted) return;
+        Interlocked.Increment(ref _retries);
+        _ = RunAsync();
     }
 
     /// <summary>Begins a checkpoint if the journal takes more than this, without waiting for a pause. Two make it shrink.</summary>
@@ -129,7 +136,7 @@ internal sealed class CheckpointSchedule(
 
     /// <summary>What the entries since the last checkpoint take on a node beside their payload. It counts where deltas are cheap.</summary>
     private long PaddingBytes =>
-        _last is { } last && Volatile.Read(ref _lastBytes) >= options.LayeredBytesMin && _index > last.Position.Index
+        _last is { } last && _expectsDelta && _index > last.Position.Index
             ? (long)(_index - last.Position.Index) * JournalFormat.BlockBytes
             : 0;
 
@@ -159,7 +166,7 @@ internal sealed class CheckpointSchedule(
 
     private long DueBehind(Checkpoint last)
     {
-        (_beforeLast, _last) = (_last, last);
+        (_beforeLast, _last, _expectsDelta) = (_last, last, writer.MayContinue(last));
         Volatile.Write(ref _lastBytes, last.Bytes);
         return last.JournalBytes + Math.Max(DistanceBytes, (long)(last.Bytes * options.CheckpointShare));
     }
@@ -176,11 +183,13 @@ internal sealed class CheckpointSchedule(
             {
                 StoreLog.CheckpointWritten(logger, manifest.Position.Index, manifest.Count, manifest.Bytes);
                 Volatile.Write(ref _dueAt, DueBehind(manifest));
-                _failed = false;
+                (_retries, _failed) = (0, false);
                 return manifest;
             }
 
             StoreLog.CheckpointFailed(logger, outcome);
+            var staysFull = outcome == StoreOutcome.NoSpace && _retries >= PatientRetries;
+            if (staysFull && await writer.TryFreeOlderAsync(doubtedThrough, _stop.Token)) StoreLog.OlderCheckpointFreed(logger);
         }
         catch (OperationCanceledException)
         {

@@ -21,6 +21,13 @@ internal sealed class CheckpointWriter(
     /// <summary>A delta reads the journal. If that is so many times as large as the rows, a base is cheaper.</summary>
     private const int JournalPerRowsMax = 8;
 
+    /// <summary>
+    /// True if it is large enough for deltas, and they fit. The reserve of a full volume is enough only for a base, while each of the two
+    /// checkpoints may double before it is merged. Until the nodes have reported their space, it counts as enough.
+    /// </summary>
+    public bool MayContinue(Checkpoint checkpoint) =>
+        checkpoint.Bytes >= options.LayeredBytesMin && (slices.ContentSpace is null || slices.Space.AvailableBytes >= 4 * checkpoint.Bytes);
+
     /// <summary>Ok when the checkpoint is recorded and committed. Otherwise the manifest is null.</summary>
     /// <param name="doubtedThrough">A base up to this entry is not used again.</param>
     public async Task<(StoreOutcome Outcome, Checkpoint? Manifest)> WriteAsync(ulong doubtedThrough, CancellationToken cancellation)
@@ -37,8 +44,27 @@ internal sealed class CheckpointWriter(
         outcome = await store.ExecuteAsync(forget, CancellationToken.None);
 
         // After a crash, the rows on the disk must still find their next entry.
-        if (outcome == StoreOutcome.Ok && forget.OldestKept > 0 && await rows.FlushAsync()) journal.Trim(forget.OldestKept);
+        if (outcome == StoreOutcome.Ok && forget.OldestKept > 0 && await rows.FlushAsync().WaitAsync(cancellation))
+            journal.Trim(forget.OldestKept);
         return (outcome, record.Manifest);
+    }
+
+    /// <summary>
+    /// For a volume that is too full for a third checkpoint, where removing files would only lengthen the journal. Frees the older one if
+    /// the rows have become fewer than it has, and the nodes have read the newer one back.
+    /// </summary>
+    public async Task<bool> TryFreeOlderAsync(ulong doubtedThrough, CancellationToken cancellation)
+    {
+        List<Checkpoint> kept;
+        long count;
+        using (var snapshot = rows.OpenSnapshot()) (kept, count) = (Checkpoint.ReadAll(snapshot), snapshot.Count);
+        if (kept is not [.., var older, var newer] || count >= older.Changes || newer.BaseIndex <= doubtedThrough) return false;
+        foreach (var slice in newer.AllSlices)
+        {
+            if (await slices.VerifySliceAsync(slice, cancellation) != StoreOutcome.Ok) return false;
+        }
+
+        return await store.ExecuteAsync(new ForgetCheckpoints(kept: 1), CancellationToken.None) == StoreOutcome.Ok;
     }
 
     private static async Task<List<SlicedRun>?> WriteRunsAsync(IRowSnapshot snapshot, LayerWriter writer)
@@ -63,8 +89,7 @@ internal sealed class CheckpointWriter(
         // Two have the same base if the first was committed after its writer had given up.
         if (Checkpoint.ReadAll(snapshot) is not [.., var parent, var last] || parent.BaseIndex == last.BaseIndex) return null;
         var journalBytes = SystemRows.ReadClock(snapshot).JournalBytes - parent.JournalBytes;
-        var isLarge = parent.Bytes >= Math.Max(options.LayeredBytesMin, journalBytes / JournalPerRowsMax);
-        return isLarge && parent.BaseIndex > doubtedThrough ? parent : null;
+        return MayContinue(parent) && journalBytes <= JournalPerRowsMax * parent.Bytes && parent.BaseIndex > doubtedThrough ? parent : null;
     }
 
     private async Task<(StoreOutcome Outcome, RecordCheckpoint? Record)> TryWriteAsync(Checkpoint? parent, CancellationToken cancellation)

@@ -13,4 +13,7 @@ internal static partial class StoreLog
 
     [LoggerMessage(4003, LogLevel.Error, "The volume is stopping: its sequencer failed.")]
     public static partial void SequencerFailed(ILogger logger, Exception failure);
+
+    [LoggerMessage(4004, LogLevel.Warning, "The older checkpoint was deleted to make space for a new one.")]
+    public static partial void OlderCheckpointFreed(ILogger logger);
 }

@@ -59,7 +59,7 @@ public sealed class LayeredCheckpointTests
     }
 
     [Test]
-    public async Task A_base_is_written_instead_of_a_delta([Values("older gateway", "lost entry", "doubt", "deletions", "lost slice")] string reason)
+    public async Task A_base_is_written_instead_of_a_delta([Values("older gateway", "lost entry", "doubt", "deletions", "lost slice", "little space")] string reason)
     {
         await using var volume = await StartAsync(1000);
         var parent = await CheckpointAsync(volume);
@@ -67,6 +67,7 @@ public sealed class LayeredCheckpointTests
 
         volume.AllowsDeltas = reason != "older gateway";
         if (reason == "lost entry") volume.LostEntry = volume.Journal.LastIndex;
+        if (reason == "little space") volume.Slices.Space = new StoreSpace(1L << 40, 2 * parent.Bytes, 2 * parent.Bytes);
         if (reason == "doubt") volume.Store.DoubtCheckpoints(parent.BaseIndex);
         if (reason == "lost slice") volume.Slices.Corrupt(parent.AllSlices.First().Id);
         if (reason is "deletions" or "lost slice") await ChangeAsync(volume, Enumerable.Range(0, 600), deletes: true);
