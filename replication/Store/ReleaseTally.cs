@@ -25,10 +25,13 @@ internal sealed class ReleaseTally
     }
 }
 
-/// <summary>Sizes of slices that neither a file nor a snapshot needs any longer.</summary>
+/// <summary>Sizes of slices that no file needs any longer.</summary>
 /// <param name="Window">What the window of the history has gained; negative if it has lost more.</param>
 /// <param name="Discarded">What the nodes may delete.</param>
-internal readonly record struct ReleasedBytes(long Window, long Discarded)
+/// <param name="Named">What the snapshots have gained.</param>
+/// <param name="SnapshotChanges">Each may move slices between the window and the snapshots, which these sums do not show.</param>
+internal readonly record struct ReleasedBytes(long Window = 0, long Discarded = 0, long Named = 0, long SnapshotChanges = 0)
 {
-    public ReleasedBytes Plus(ReleasedBytes other) => new(Window + other.Window, Discarded + other.Discarded);
+    public ReleasedBytes Plus(ReleasedBytes other) =>
+        new(Window + other.Window, Discarded + other.Discarded, Named + other.Named, SnapshotChanges + other.SnapshotChanges);
 }

@@ -70,7 +70,7 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
     protected override void Free(SliceRef slice)
     {
         _batch.Discards.Add(slice.Id);
-        _batch.Released = _batch.Released.Plus(new ReleasedBytes(Window: 0, Discarded: slice.Length));
+        _batch.Released = _batch.Released.Plus(new ReleasedBytes(Discarded: slice.Length));
     }
 
     protected override SliceId FindHighestMark() => _highestMark ??= base.FindHighestMark();
@@ -78,12 +78,17 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
     protected override void CountDead(SliceId slice, uint death, int bytes)
     {
         _snapshots ??= SnapshotTable.Read(this);
-        if (!_snapshots.Need(slice, death)) _batch.Released = _batch.Released.Plus(new ReleasedBytes(Window: bytes, Discarded: 0));
+        _batch.Released = _batch.Released.Plus(_snapshots.Need(slice, death) ? new(Named: bytes) : new(Window: bytes));
     }
 
     private void Change(RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        if (Snapshot.IsKey(key)) (_snapshots, _highestMark) = (null, null);
+        if (Snapshot.IsKey(key))
+        {
+            (_snapshots, _highestMark) = (null, null);
+            _batch.Released = _batch.Released.Plus(new ReleasedBytes(SnapshotChanges: 1));
+        }
+
         overlay.Set(_batch, _batch.Add(change, key, value));
     }
 }

@@ -41,16 +41,17 @@ public sealed class FileSlices
     /// <param name="slices">The slices to look for.</param>
     /// <param name="countMax">The most files to return.</param>
     /// <param name="cancellation">Cancels the search.</param>
-    /// <remarks>Reads everything below the path, in one snapshot.</remarks>
+    /// <param name="searchedMax">The most files to look at.</param>
+    /// <remarks>Reads them in one snapshot.</remarks>
     public IReadOnlyList<FoundFile> FindFiles(
-        IReadOnlyList<byte[]> path, IReadOnlySet<SliceId> slices, int countMax, CancellationToken cancellation)
+        IReadOnlyList<byte[]> path, IReadOnlySet<SliceId> slices, int countMax, int searchedMax, CancellationToken cancellation)
     {
         var found = new List<FoundFile>();
         using var rows = _store.OpenSnapshot();
         if (countMax <= 0 || Find(rows, path) is not { } top) return found;
 
         var start = string.Concat(path.Select(name => "/" + Encoding.UTF8.GetString(name)));
-        foreach (var (inode, at) in Walk(rows, top, start, cancellation))
+        foreach (var (inode, at) in Walk(rows, top, start, cancellation).Take(searchedMax))
         {
             var held = new HashSet<SliceRef>();
             CollectExtents(rows, inode, held);

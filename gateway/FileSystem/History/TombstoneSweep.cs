@@ -14,7 +14,11 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
 
     private static readonly TimeSpan DefaultPause = TimeSpan.FromMinutes(10);
 
+    /// <summary>The pause grows by this for each row that had to stay. So millions of them cost no more reads than a few.</summary>
+    private static readonly TimeSpan PausePerRow = TimeSpan.FromMilliseconds(20);
+
     private (uint Floor, int Snapshots, uint Newest)? _swept;
+    private long _keptRows;
     private long _endedAt = clock.GetTimestamp();
     private TimeSpan _took;
 
@@ -28,7 +32,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
         using (var rows = store.OpenSnapshot())
         {
             var isKept = rows.TryGet(HistoryRow.Key, out var history);
-            if (isKept && pause < DefaultPause && !store.Space.IsNearlyFull) return;
+            if (isKept && (pause < DefaultPause || pause < _keptRows * PausePerRow) && !store.Space.IsNearlyFull) return;
             (floor, snapshots) = (isKept ? HistoryRow.Read(history).Floor : uint.MaxValue, Snapshot.ReadAll(rows));
         }
 
@@ -38,6 +42,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
 
         // Names come first: the last inode of a name is needed as long as the name is.
         var holders = new HashSet<ulong>();
+        _keptRows = 0;
         var isDone = await SweepAsync(RowKeys.FormerNamePrefix, floor, snapshots, holders, stopping)
             && await SweepAsync(RowKeys.TombstonePrefix, floor, snapshots, holders, stopping);
         (_swept, _endedAt, _took) = (isDone ? state : null, clock.GetTimestamp(), clock.GetElapsedTime(began));
@@ -74,6 +79,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
                 page.RemoveAll(row => holders.Contains(row.Inode) || (row.IsDirectory && oldest.Number < row.Gone));
             if (stopping.IsCancellationRequested || !TryKeepForSnapshots(page, snapshots, holders)) return false;
             if (page.Count > 0 && await store.ExecuteAsync(new Removal(page), CancellationToken.None) != StoreOutcome.Ok) return false;
+            _keptRows -= page.Count;
         }
 
         return true;
@@ -92,6 +98,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
         for (var count = 0; more && cursor.Key[0] == kind && count < RowsPerPage; count++, more = cursor.MoveNext())
         {
             if (Read(cursor.Key, cursor.Value) is var row && row.Gone <= floor) page.Add(row);
+            _keptRows++;
         }
 
         next = more && cursor.Key[0] == kind ? cursor.Key.ToArray() : null;

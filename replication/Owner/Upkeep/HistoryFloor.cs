@@ -10,6 +10,10 @@ internal sealed class HistoryFloor(IVolumeStore store, ILogger logger)
 {
     private const int FreedMax = 1000;
 
+    /// <summary>What died before this moment is either freed, or needed by one of <see cref="_snapshots"/>.</summary>
+    private uint _sweptBefore;
+    private List<Snapshot> _snapshots = [];
+
     /// <summary>Ends the history of what is older, and frees what only that needed.</summary>
     /// <param name="keptSeconds">How much is kept, in seconds in which the volume was served.</param>
     /// <param name="leastFloor">The moments before the one with this number go too, however young they are.</param>
@@ -21,16 +25,30 @@ internal sealed class HistoryFloor(IVolumeStore store, ILogger logger)
         while (await store.ExecuteAsync(move) == StoreOutcome.Ok && move.HasMore) { }
 
         // Only now that the floor is committed, so that no view needs any of it.
-        var next = DeadSlice.KeyPrefix.ToArray();
-        var freed = 0L;
-        List<DeadSlice> free;
-        do
+        return await SweepAsync();
+    }
+
+    // Reads only what the floor has passed since the last time, and what is younger than a snapshot that has gone.
+    private async Task<long> SweepAsync()
+    {
+        uint floor;
+        using (var present = store.OpenSnapshot())
         {
+            var snapshots = Snapshot.ReadAll(present);
+            _sweptBefore = _snapshots.Except(snapshots).Select(gone => gone.Number).Append(_sweptBefore).Min();
+            (_snapshots, floor) = (snapshots, HistoryRow.Find(present)?.Floor ?? 0);
+        }
+
+        var freed = 0L;
+        for (var next = DeadSlice.Key(_sweptBefore, default); next is not null;)
+        {
+            List<DeadSlice> free;
             using (var present = store.OpenSnapshot()) free = DeadSlice.FindFree(present, ref next, FreedMax);
-            if (await store.ExecuteAsync(new FreeHistory(free)) != StoreOutcome.Ok) break;
+            if (await store.ExecuteAsync(new FreeHistory(free)) != StoreOutcome.Ok) return freed;
             freed += free.Sum(dead => (long)dead.Slice.Length);
         }
-        while (free.Count == FreedMax);
+
+        _sweptBefore = floor;
         return freed;
     }
 

@@ -19,7 +19,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     /// <summary>The floor moves that often, unless space is short or less is to be kept.</summary>
     private static readonly TimeSpan MovePeriod = TimeSpan.FromMinutes(10);
 
-    /// <summary>Counting reads a row for each slice of the history, so it rests this many times as long as it has worked.</summary>
+    /// <summary>Counting may read a row for each slice of the history, so it rests this many times as long as it has worked.</summary>
     private const int RestsPerCount = 200;
 
     private static readonly TimeSpan CountRestMax = TimeSpan.FromMinutes(1);

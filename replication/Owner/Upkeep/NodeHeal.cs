@@ -113,7 +113,7 @@ internal sealed class NodeHeal(
 
     private void BeginComparison()
     {
-        // In this order: whoever reads the number and then calls Compare gets a comparison with a higher one.
+        // Read the doubts first, so that each call of Compare leads to a comparison with a new number.
         _begunDoubts = Interlocked.Read(ref _doubts);
         Interlocked.Increment(ref _begun);
         owed.BeginComparison(peer);

@@ -25,6 +25,9 @@ internal sealed class SpaceForecast(ISliceStorage slices, ReleaseTally tally, Fu
     /// <summary>The content of the window that the tally lacks: from earlier owners, and from snapshots that were removed.</summary>
     private long _untalliedBytes;
 
+    /// <summary>The last count, and the tally at that entry. Null if they may be of different entries.</summary>
+    private (HistoryBytes Bytes, ReleasedBytes Tally)? _counted;
+
     /// <summary>Takes constant time. To be called about once a second, or more often.</summary>
     public ExpectedSpace Read()
     {
@@ -49,9 +52,13 @@ internal sealed class SpaceForecast(ISliceStorage slices, ReleaseTally tally, Fu
         }
     }
 
-    /// <summary>Reads a row for each slice of the history, and continues from that result.</summary>
+    /// <summary>Reads a row for each slice of the history, but only at first and after a snapshot has changed. One thread.</summary>
+    /// <returns>The bytes of single snapshots are those of the last such reading.</returns>
     public HistoryBytes CountHistory(IRowStore rows)
     {
+        if (_counted is var (last, then) && tally.Current.Bytes is var now && now.SnapshotChanges == then.SnapshotChanges)
+            return last with { Window = last.Window + now.Window - then.Window, Named = last.Named + now.Named - then.Named };
+
         for (var wait = default(SpinWait); ; wait.SpinOnce())
         {
             // The sequencer publishes the rows just before the tally.
@@ -61,6 +68,7 @@ internal sealed class SpaceForecast(ISliceStorage slices, ReleaseTally tally, Fu
 
             var counted = HistoryBytes.Count(present);
             lock (_gate) _untalliedBytes = counted.Window - released.Window;
+            _counted = index == present.Position.Index ? (counted, released) : null;
             return counted;
         }
     }

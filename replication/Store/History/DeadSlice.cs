@@ -35,26 +35,24 @@ internal readonly record struct DeadSlice(uint Death, SliceRef Slice)
         return value;
     }
 
-    /// <summary>Up to <paramref name="countMax"/> slices that no view of the history needs.</summary>
+    /// <summary>Of the next <paramref name="countMax"/> slices that the floor has passed, those that no snapshot needs.</summary>
     /// <param name="rows">The present rows.</param>
-    /// <param name="next">The key to begin with. Where to go on later.</param>
-    /// <param name="countMax">How many, at most.</param>
-    public static List<DeadSlice> FindFree(IRowReader rows, ref byte[] next, int countMax)
+    /// <param name="next">The key to begin with. Where to go on later; null at the floor.</param>
+    public static List<DeadSlice> FindFree(IRowReader rows, ref byte[]? next, int countMax)
     {
         var floor = HistoryRow.Find(rows)?.Floor ?? uint.MaxValue;
         var named = SnapshotTable.Read(rows);
         var found = new List<DeadSlice>();
-        var last = default(DeadSlice);
         using var cursor = rows.OpenCursor();
-        for (var more = cursor.Seek(next); more && found.Count < countMax; more = cursor.MoveNext())
+        var more = cursor.Seek(next);
+
+        // A slice that died in a moment belongs to the moments before it.
+        for (next = null; next is null && more && TryRead(cursor, out var dead) && dead.Death <= floor; more = cursor.MoveNext())
         {
-            // A slice that died in a moment belongs to the moments before it.
-            if (!TryRead(cursor, out var dead) || dead.Death > floor) break;
-            last = dead;
-            if (!named.Need(dead.Slice.Id, dead.Death)) found.Add(dead);
+            if (countMax-- == 0) next = cursor.Key.ToArray();
+            else if (!named.Need(dead.Slice.Id, dead.Death)) found.Add(dead);
         }
 
-        if (last != default) next = Key(last.Death, last.Slice.Id);
         return found;
     }
 

@@ -15,6 +15,9 @@ namespace Gateway.Administration.Operations.Volumes;
 /// <summary>Reports the owed slices of nodes by file, and copies them at once if asked to.</summary>
 internal sealed class HealOperations(GatewayVolumes volumes, FileServer server)
 {
+    /// <summary>Without a path, the search for names ends after so many files. A large volume would take hours.</summary>
+    private const int SearchedMax = 100_000;
+
     /// <param name="path">A file or directory; null for all volumes that this gateway owns.</param>
     /// <param name="now">First copies the owed slices at full speed, until no more can be copied.</param>
     /// <param name="cancellation">Cancelled when the caller disconnects. The remaining slices are copied at the usual rate.</param>
@@ -64,9 +67,8 @@ internal sealed class HealOperations(GatewayVolumes volumes, FileServer server)
         var nodes = owned.Status.Nodes.Select(node => ToReport(volume, node, only is null ? null : owed))
             .Where(node => node.Slices > 0).OrderBy(node => node.Node, StringComparer.Ordinal).ToList();
         var bySlice = owed.ToLookup(copy => copy.Slice.Id);
-        var files = owed.Count == 0
-            ? []
-            : tree.Slices.FindFiles(names, owed.Select(copy => copy.Slice.Id).ToHashSet(), HealReport.FilesMax, cancellation);
+        var (wanted, searchedMax) = (owed.Select(copy => copy.Slice.Id).ToHashSet(), only is null ? SearchedMax : int.MaxValue);
+        var files = owed.Count == 0 ? [] : tree.Slices.FindFiles(names, wanted, HealReport.FilesMax, searchedMax, cancellation);
         return new HealReport
         {
             OwedSlices = nodes.Sum(node => node.Slices),

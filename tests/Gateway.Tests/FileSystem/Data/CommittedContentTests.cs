@@ -52,10 +52,11 @@ public sealed class CommittedContentTests : TreeFixture
         await OkAsync(Tree.FlushAsync());
 
         var slices = Tree.Slices.Collect([]).Slices.Select(slice => slice.Id).ToHashSet();
-        Assert.That(Tree.Slices.FindFiles([], slices, 10, default).Select(found => found.Path), Is.EquivalentTo(new[] { "/d/f", "/d/f:s", "/g" }));
-        Assert.That(Tree.Slices.FindFiles([Bytes("d")], slices, 10, default).Select(found => found.Path), Is.EquivalentTo(new[] { "/d/f", "/d/f:s" }));
-        Assert.That(Tree.Slices.FindFiles([], slices, 1, default), Has.Count.EqualTo(1));
-        Assert.That(Tree.Slices.FindFiles([], new HashSet<SliceId>(), 10, default), Is.Empty);
+        Assert.That(Tree.Slices.FindFiles([], slices, 10, 100, default).Select(found => found.Path), Is.EquivalentTo(new[] { "/d/f", "/d/f:s", "/g" }));
+        Assert.That(Tree.Slices.FindFiles([Bytes("d")], slices, 10, 100, default).Select(found => found.Path), Is.EquivalentTo(new[] { "/d/f", "/d/f:s" }));
+        Assert.That(Tree.Slices.FindFiles([], slices, 1, 100, default), Has.Count.EqualTo(1));
+        Assert.That(Tree.Slices.FindFiles([], slices, 10, searchedMax: 2, default), Has.Count.AtMost(2));
+        Assert.That(Tree.Slices.FindFiles([], new HashSet<SliceId>(), 10, 100, default), Is.Empty);
     }
 
     private static byte[] BigEndian(ulong number)
