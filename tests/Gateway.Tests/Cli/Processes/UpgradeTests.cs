@@ -62,6 +62,7 @@ public sealed class UpgradeTests : IAsyncDisposable
     [TestCase("f4b3897", 4)]
     [TestCase("4e11559", 5)]
     [TestCase("8dbc575", 6)]
+    [TestCase("124b359", 7)]
     public async Task The_later_formats_open_too(string commit, int format)
     {
         Directory.Delete(_directory, recursive: true);
