@@ -1,20 +1,21 @@
 #!/usr/bin/env bash
 # ./bench scale: counts what an event costs, at two sizes ten times apart.
-#   scale.sh WORK-DIRECTORY PROGRAM [OPTION...] [PART...]
+#   scale.sh WORK-DIRECTORY PROGRAM NASGATE [OPTION...] [PART...]
 set -euo pipefail
-data=$1/scale program=$2
-shift 2
-segments=150000 slices=300000 parts=()
+data=$1/scale program=$2 nasgate=$3
+shift 3
+segments=150000 slices=300000 files=20000000 parts=()
 while [ $# -gt 0 ]; do
   case $1 in
   --segments) segments=$2; shift ;;
   --slices) slices=$2; shift ;;
-  node | sparse | refill) parts+=("$1") ;;
+  --files) files=$2; shift ;;
+  node | sparse | refill | files | generations) parts+=("$1") ;;
   *) echo "bench: unknown option $1" >&2; exit 2 ;;
   esac
   shift
 done
-[ ${#parts[@]} -gt 0 ] || parts=(node sparse refill)
+[ ${#parts[@]} -gt 0 ] || parts=(node sparse refill files generations)
 ulimit -n 1024
 
 step() { dotnet "$program" scale "$1" "$data" "${@:2}"; }
@@ -35,6 +36,8 @@ for part in "${parts[@]}"; do
     node) start_twice node $((segments / divisor)) 1 ;;
     sparse) start_twice sparse $((segments / divisor)) 20 ;;
     refill) printf '%-22s' refill; step refill $((slices / divisor)) ;;
+    files) unshare --net "$(dirname "$0")/scale-files.sh" "$data" "$program" "$nasgate" $((files / divisor)) ;;
+    generations) step generations $((files / 1000 / divisor)) ;;
     esac
     rm -rf --one-file-system "$data"
   done
