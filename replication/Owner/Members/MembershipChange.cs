@@ -259,7 +259,7 @@ internal sealed class MembershipChange
 
     private async Task FinishAsync(VolumeRecord record, CancellationToken cancellation)
     {
-        _reason = "an entry under both memberships is being committed";
+        if (!_owner.MayEndChange) _reason = "an entry under both memberships is being committed";
         if (_owner.NeedsConfigEntry) await _append(record, cancellation);
         if (!_owner.MayEndChange) return;
 

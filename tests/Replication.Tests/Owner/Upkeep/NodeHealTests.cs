@@ -92,7 +92,7 @@ public sealed class NodeHealTests
 
         Assert.That(await host.ChangeMembersAsync(new MemberRequest { Joins = "n1", Leaves = "n0" }, default), Is.Null);
         await TestCluster.UntilAsync(() => Volatile.Read(ref refusals) > 3 && host.Owed.Count == 0, "the ledger has been empty for several turns");
-        Assert.That(host.Status.Change?.Reason, Does.StartWith("n1 lacks"));
+        await TestCluster.UntilAsync(() => host.Status.Change?.Reason.StartsWith("n1 lacks", StringComparison.Ordinal) == true, "the change still waits");
 
         Volatile.Write(ref isPaused, false);
         await TestCluster.UntilAsync(() => host.Status.Change is null, "the change ends");
