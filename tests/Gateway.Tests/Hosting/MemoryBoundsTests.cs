@@ -4,6 +4,7 @@ using Gateway.Network.Sockets;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Quorum;
+using Gateway.Replication.Rows;
 using Gateway.Replication.Wire;
 using Gateway.Settings;
 using Gateway.Smb;
@@ -74,6 +75,7 @@ public sealed class MemoryBoundsTests
             ("their buffers kept for reuse", PayloadBuffers.RetainedBytesMax),
             ("recent journal entries", owner.RingBytesMax),
             ("committed entries not applied yet", volume.Store.ReplayBytesMax),
+            ("changed rows that are not in `gateway/rows` yet", 2 * new LmdbOptions().BufferBytes),
         ];
     }
 
