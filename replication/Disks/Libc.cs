@@ -122,6 +122,9 @@ internal static unsafe partial class Libc
     [LibraryImport("libc", EntryPoint = "mmap")]
     public static partial nint Map(nint address, nuint bytes, int protection, int flags, int file, long offset);
 
+    [LibraryImport("libc", EntryPoint = "madvise")]
+    public static partial int AdviseMap(nint address, nuint bytes, int advice);
+
     [LibraryImport("libc", EntryPoint = "munmap")]
     public static partial int Unmap(nint address, nuint bytes);
 

@@ -1,5 +1,6 @@
 using Gateway.Replication.Disks;
 using Gateway.Replication.Rows.History;
+using Gateway.Replication.Rows.Pages;
 
 namespace Gateway.Replication.Rows;
 
@@ -95,7 +96,6 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
             using var environment = new LmdbEnvironment(_path, options, damage);
             using var runs = new RunFiles(RunsPath, damage, skipsUnreadable: true);
             using var rows = new LmdbSnapshot(environment, environment.Enter(), runs);
-            damage.HasChecksums = !rows.Meta.LacksChecksums;
             return read(rows, runs);
         }
         catch (LmdbException failure) when (failure is { IsFull: false, IsShortage: false })

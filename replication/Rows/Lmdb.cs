@@ -4,11 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Gateway.Replication.Rows;
 
-/// <summary>The part of liblmdb (0.9) that rows need.</summary>
-/// <remarks>
-/// Reads suppress the switch to preemptive mode: they take well under a microsecond and never wait, except for
-/// a page that has to come from the disk.
-/// </remarks>
+/// <summary>The part of liblmdb (0.9) that writes rows.</summary>
 internal static unsafe partial class Lmdb
 {
     public const uint OneFile = 0x4000;
@@ -33,17 +29,9 @@ internal static unsafe partial class Lmdb
     public const int Incompatible = -30784;
 
     public const uint CopyCompact = 1;
+    public const int ToKey = 15;
 
     private const string Library = "liblmdb.so.0";
-
-    public enum CursorMove
-    {
-        First = 0,
-        Last = 6,
-        Next = 8,
-        Previous = 12,
-        SetRange = 17,
-    }
 
     [LibraryImport(Library, EntryPoint = "mdb_env_create")]
     public static partial int CreateEnvironment(out nint environment);
@@ -60,15 +48,6 @@ internal static unsafe partial class Lmdb
     [LibraryImport(Library, EntryPoint = "mdb_env_set_maxdbs")]
     public static partial int SetTablesMax(nint environment, uint tables);
 
-    [LibraryImport(Library, EntryPoint = "mdb_env_info")]
-    public static partial int GetUse(nint environment, out EnvironmentUse use);
-
-    [LibraryImport(Library, EntryPoint = "mdb_env_stat")]
-    public static partial int GetShape(nint environment, out TableShape shape);
-
-    [LibraryImport(Library, EntryPoint = "mdb_stat")]
-    public static partial int GetShape(nint transaction, uint table, out TableShape shape);
-
     [LibraryImport(Library, EntryPoint = "mdb_env_copyfd2")]
     public static partial int Copy(nint environment, SafeFileHandle file, uint flags);
 
@@ -84,23 +63,11 @@ internal static unsafe partial class Lmdb
     [LibraryImport(Library, EntryPoint = "mdb_txn_abort")]
     public static partial void Abort(nint transaction);
 
-    [LibraryImport(Library, EntryPoint = "mdb_txn_reset")]
-    [SuppressGCTransition]
-    public static partial void Reset(nint transaction);
-
-    [LibraryImport(Library, EntryPoint = "mdb_txn_renew")]
-    [SuppressGCTransition]
-    public static partial int Renew(nint transaction);
-
     [LibraryImport(Library, EntryPoint = "mdb_dbi_open")]
     public static partial int OpenTable(nint transaction, nint name, uint flags, out uint table);
 
     [LibraryImport(Library, EntryPoint = "mdb_drop")]
     public static partial int Drop(nint transaction, uint table, int delete);
-
-    [LibraryImport(Library, EntryPoint = "mdb_get")]
-    [SuppressGCTransition]
-    public static partial int Get(nint transaction, uint table, Bytes* key, Bytes* value);
 
     [LibraryImport(Library, EntryPoint = "mdb_put")]
     public static partial int Put(nint transaction, uint table, Bytes* key, Bytes* value, uint flags);
@@ -108,16 +75,11 @@ internal static unsafe partial class Lmdb
     [LibraryImport(Library, EntryPoint = "mdb_cursor_open")]
     public static partial int OpenCursor(nint transaction, uint table, out nint cursor);
 
-    [LibraryImport(Library, EntryPoint = "mdb_cursor_renew")]
-    [SuppressGCTransition]
-    public static partial int RenewCursor(nint transaction, nint cursor);
-
     [LibraryImport(Library, EntryPoint = "mdb_cursor_close")]
     public static partial void CloseCursor(nint cursor);
 
     [LibraryImport(Library, EntryPoint = "mdb_cursor_get")]
-    [SuppressGCTransition]
-    public static partial int MoveCursor(nint cursor, Bytes* key, Bytes* value, CursorMove move);
+    public static partial int MoveCursor(nint cursor, Bytes* key, Bytes* value, int move);
 
     [LibraryImport(Library, EntryPoint = "mdb_cursor_put")]
     public static partial int PutAtCursor(nint cursor, Bytes* key, Bytes* value, uint flags);
@@ -143,32 +105,6 @@ internal static unsafe partial class Lmdb
         public void* Data = data;
 
         public readonly ReadOnlySpan<byte> Span => new(Data, checked((int)Length));
-    }
-
-    /// <summary>MDB_stat.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    public struct TableShape
-    {
-        public uint PageBytes;
-        public uint Depth;
-        public nuint BranchPages;
-        public nuint LeafPages;
-        public nuint OverflowPages;
-        public nuint Entries;
-
-        public readonly long Bytes => (long)(BranchPages + LeafPages + OverflowPages) * PageBytes;
-    }
-
-    /// <summary>MDB_envinfo.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    public struct EnvironmentUse
-    {
-        public nint MapAddress;
-        public nuint MapBytes;
-        public nuint LastPage;
-        public nuint LastTransaction;
-        public uint ReadersMax;
-        public uint Readers;
     }
 }
 

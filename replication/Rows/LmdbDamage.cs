@@ -24,7 +24,7 @@ internal sealed class LmdbDamage(string directory)
 
     private LmdbException Note(LmdbException failure)
     {
-        // At once, because the next damaged page may end the process.
+        // At once, in case the process ends before the rows are closed.
         LmdbMark.Remove(directory);
         _found.TrySetResult(failure);
         return failure;

@@ -1,5 +1,6 @@
 using Gateway.Replication.Disks;
 using Gateway.Replication.Rows.History;
+using Gateway.Replication.Rows.Pages;
 
 namespace Gateway.Replication.Rows;
 
@@ -16,7 +17,7 @@ internal sealed class LmdbDirectory : IDisposable
     /// <summary>The runs of earlier versions, without checksums. Neither version must read those of the other.</summary>
     private const string EarlierRunsName = "history";
 
-    /// <summary>No checksum covers the structure of a page, and damage there can end the process whenever the page is used.</summary>
+    /// <summary>A page that the disk cannot read ends the process whenever it is used (SIGBUS).</summary>
     private const int CrashesMax = 5;
 
     private readonly string _path;

@@ -1,12 +1,10 @@
 using Gateway.Replication.Disks;
+using Gateway.Replication.Rows.Pages;
 
 namespace Gateway.Replication.Rows;
 
-/// <summary>One open LMDB environment: the table of the rows, those of the last runs, and a pool of read transactions.</summary>
-/// <remarks>
-/// Threading: readers enter and leave from any thread; everything else belongs to the writer. The map grows only
-/// when no reader is inside, as LMDB demands. The writer waits for such a moment, and readers never wait for each other.
-/// </remarks>
+/// <summary>One open LMDB environment: the table of the rows, and those of the last runs.</summary>
+/// <remarks>Readers enter and leave from any thread, and have a map of their own. Everything else belongs to the writer.</remarks>
 internal sealed class LmdbEnvironment : IDisposable
 {
     public const int RunTablesCount = 4;
@@ -20,18 +18,15 @@ internal sealed class LmdbEnvironment : IDisposable
     /// <summary>A copy of more would delay the start by more than some seconds.</summary>
     private const long CopiedBytesMax = 1L << 30;
 
-    /// <summary>Tables are entries in the table of the rows. Longer than any key, their names sort behind the rows.</summary>
-    private const int TableNameBytes = LmdbMeta.KeyBytes + 1;
-
     private readonly object _gate = new();
-    private readonly Stack<LmdbReader> _idle = new();
     private readonly nint _handle;
     private readonly LmdbSpace _space;
     private readonly uint[] _tables = new uint[1 + RunTablesCount];
     private long _mapBytes;
-    private int _grown;
+    private FileMap? _readMap;
+    private LmdbVersion _version = null!;
+    private bool _isPublished;
     private int _inside;
-    private bool _growing;
     private bool _disposed;
     private bool _isRetired;
 
@@ -43,10 +38,10 @@ internal sealed class LmdbEnvironment : IDisposable
         _space = new LmdbSpace(Path.Join(directory, LmdbDirectory.FileName));
         try
         {
+            if (RandomAccess.GetLength(_space.File) > 0) ReadHead();
             Lmdb.Check(Lmdb.CreateEnvironment(out _handle), "env_create");
             Open(directory, options);
-            Lmdb.Check(Lmdb.GetShape(_handle, out var shape), "env_stat");
-            PageBytes = shape.PageBytes;
+            Publish(ReadHead());
             _space.Trim(UsedBytes);
             Write(OpenTables);
             LinuxDisk.Sync(directory);
@@ -54,6 +49,8 @@ internal sealed class LmdbEnvironment : IDisposable
         catch (Exception failure)
         {
             var full = FullDiskOf(failure);
+            _version?.Release();
+            _readMap?.Release();
             if (_handle != 0) Lmdb.CloseEnvironment(_handle);
             _space.Dispose();
             if (full is not null) throw full;
@@ -66,84 +63,53 @@ internal sealed class LmdbEnvironment : IDisposable
     /// <summary>The handle of the table of the rows.</summary>
     public uint Table => _tables[RowsTable];
 
-    /// <summary>That of the machine on which the file was made: 4 KiB on most, 16 KiB on a Raspberry Pi 5.</summary>
-    public long PageBytes { get; }
-
     /// <summary>The handles of all tables: the rows, and then those that take the old values of one run each, in turn.</summary>
     public IReadOnlyList<uint> Tables => _tables;
 
     /// <summary>Bytes of the file in use, free pages inside it included.</summary>
-    public long UsedBytes
-    {
-        get
-        {
-            Lmdb.Check(Lmdb.GetUse(_handle, out var use), "env_info");
-            return ((long)use.LastPage + 1) * PageBytes;
-        }
-    }
+    public long UsedBytes => _version.Head.UsedBytes;
 
-    /// <summary>The map must grow, and the writer waits for a moment without readers.</summary>
-    public bool IsWaitingForReaders => Volatile.Read(ref _growing);
+    /// <summary>For the writer: the file as its last transaction has left it.</summary>
+    public LmdbVersion Version => _version;
 
-    public LmdbReader Enter() => TryEnter() ?? throw new ObjectDisposedException(nameof(LmdbEnvironment));
+    public LmdbVersion Enter() => TryEnter() ?? throw new ObjectDisposedException(nameof(LmdbEnvironment));
 
     /// <summary>Null when the file is closed or retired.</summary>
-    public LmdbReader? TryEnter()
+    public LmdbVersion? TryEnter()
     {
-        LmdbReader? reader;
         lock (_gate)
         {
             if (_disposed) return null;
             if (_inside >= RowLimits.SnapshotsMax)
                 throw new InvalidOperationException($"{RowLimits.SnapshotsMax} row snapshots are open.");
             _inside++;
-            _idle.TryPop(out reader);
-        }
-
-        try
-        {
-            if (reader is null)
-            {
-                Lmdb.Check(Lmdb.Begin(_handle, 0, Lmdb.ReadOnly, out var transaction), "txn_begin");
-                return new LmdbReader(transaction, Damage);
-            }
-
-            Lmdb.Check(Lmdb.Renew(reader.Transaction), "txn_renew");
-            return reader;
-        }
-        catch
-        {
-            Exit(null);
-            throw;
+            _version.Hold();
+            return _version;
         }
     }
 
-    public void Leave(LmdbReader reader)
+    public void Leave(LmdbVersion version)
     {
-        Lmdb.Reset(reader.Transaction);
-        Exit(reader);
-    }
+        version.Release();
+        lock (_gate)
+        {
+            if (--_inside > 0) return;
+            if (_disposed) Monitor.PulseAll(_gate);
+            if (!_isRetired) return;
+        }
 
-    /// <inheritdoc cref="LmdbMeta.Read"/>
-    public LmdbMeta ReadMeta()
-    {
-        var reader = Enter();
-        try
-        {
-            return LmdbMeta.Read(reader, Table);
-        }
-        finally
-        {
-            Leave(reader);
-        }
+        Close();
     }
 
     /// <summary>Runs one transaction, and returns when it is on the disk. It runs again if the map was too small.</summary>
     public void Write(Action<nint> change)
     {
         if (Damage.Found.IsCompleted) throw Damage.Found.Result;
-        while (!TryWrite(change)) GrowWithoutReaders();
-        _space.Extend(UsedBytes);
+        if (!_isPublished) PublishWritten();
+        if (ReadHead() != _version.Head) throw Damage.Note("the head of their file has changed");
+        LmdbMeta.CheckPages(_version.Tables[RowsTable]);
+        while (!TryWrite(change)) Grow();
+        PublishWritten();
     }
 
     /// <summary>
@@ -161,10 +127,11 @@ internal sealed class LmdbEnvironment : IDisposable
     /// <returns>False if that is not worth it, or there is no space for it. The new file does not exist then.</returns>
     public bool TryCopyCompact(string path)
     {
-        var liveBytes = CountLiveBytes();
+        var liveBytes = _version.Tables.Sum(table => (long)Math.Min(table.Record.Pages, int.MaxValue)) * _version.Head.PageBytes;
         if (UsedBytes - liveBytes < Math.Max(liveBytes, FreeBytesMin) || liveBytes > CopiedBytesMax) return false;
         if (_space.AvailableBytes < 2 * liveBytes + FreeBytesMin) return false;
 
+        foreach (var table in _version.Tables) new WriteCheck(table).BeforeDelete(first: default, end: default);
         bool isCopied;
         using (var file = LinuxDisk.OpenHandle(path, Libc.ReadWrite | Libc.CreateNew | Libc.CloseOnExec))
             isCopied = Lmdb.Copy(_handle, file, Lmdb.CopyCompact) == 0 && Libc.FDataSync(file) == 0;
@@ -196,26 +163,12 @@ internal sealed class LmdbEnvironment : IDisposable
         Close();
     }
 
-    private void Exit(LmdbReader? reader)
-    {
-        lock (_gate)
-        {
-            if (reader is not null) _idle.Push(reader);
-            if (--_inside > 0) return;
-            if (_disposed) Monitor.PulseAll(_gate);
-            if (_growing) Grow();
-            if (!_isRetired) return;
-        }
-
-        Close();
-    }
-
     private void Close()
     {
-        CloseIdle();
-        var usedBytes = UsedBytes;
+        _version.Release();
+        _readMap!.Release();
         Lmdb.CloseEnvironment(_handle);
-        _space.Trim(usedBytes);
+        if (_isPublished) _space.Trim(UsedBytes);
         _space.Dispose();
     }
 
@@ -230,21 +183,27 @@ internal sealed class LmdbEnvironment : IDisposable
         LmdbFile.Open(_handle, directory, Lmdb.NoReadAhead | Lmdb.NoThreadLocal | Lmdb.NoMemoryInit);
     }
 
-    private long CountLiveBytes()
+    private LmdbHead ReadHead() => LmdbHead.Read(_space.File) ?? throw Damage.Note("the head of their file is malformed");
+
+    private void PublishWritten()
     {
-        var reader = Enter();
-        try
+        var head = ReadHead();
+        _space.Extend(head.UsedBytes);
+        Publish(head);
+    }
+
+    private void Publish(LmdbHead head)
+    {
+        if (_readMap is null || _readMap.Bytes < head.UsedBytes)
         {
-            return _tables.Sum(table =>
-            {
-                Lmdb.Check(Lmdb.GetShape(reader.Transaction, table, out var shape), "stat");
-                return shape.Bytes;
-            });
+            (var smaller, _readMap) = (_readMap, new FileMap(_space.File, 4 * head.UsedBytes, readsAhead: false));
+            smaller?.Release();
         }
-        finally
-        {
-            Leave(reader);
-        }
+
+        var (former, next) = (_version, new LmdbVersion(_handle, _readMap, head, Damage));
+        lock (_gate) _version = next;
+        _isPublished = true;
+        former?.Release();
     }
 
     private bool TryWrite(Action<nint> change)
@@ -253,7 +212,7 @@ internal sealed class LmdbEnvironment : IDisposable
         try
         {
             change(transaction);
-            (var whole, transaction) = (transaction, 0);
+            (var whole, transaction, _isPublished) = (transaction, 0, false);
             Damage.CheckRead(Lmdb.Commit(whole), "txn_commit");
             return true;
         }
@@ -275,10 +234,7 @@ internal sealed class LmdbEnvironment : IDisposable
 
     private static unsafe uint OpenRunTable(nint transaction, int number)
     {
-        Span<byte> name = stackalloc byte[TableNameBytes + 1];
-        name.Fill(0xFF);
-        name[^2] = (byte)('0' + number);
-        name[^1] = 0;
+        byte[] name = [.. LmdbMeta.TableNames[number], 0];
         fixed (byte* data = name)
         {
             Lmdb.Check(Lmdb.OpenTable(transaction, (nint)data, Lmdb.CreateTable, out var table), "dbi_open");
@@ -286,30 +242,6 @@ internal sealed class LmdbEnvironment : IDisposable
         }
     }
 
-    private void GrowWithoutReaders()
-    {
-        lock (_gate)
-        {
-            _growing = true;
-            if (_inside == 0) Grow();
-            while (_growing) Monitor.Wait(_gate);
-        }
-
-        Lmdb.Check(_grown, "env_set_mapsize");
-    }
-
-    // By the last reader that leaves, if there are any. The next one could be inside before the writer has woken.
-    private void Grow()
-    {
-        CloseIdle();
-        _mapBytes = 2 * Math.Max(_mapBytes, UsedBytes);
-        _grown = Lmdb.SetMapSize(_handle, (nuint)_mapBytes);
-        _growing = false;
-        Monitor.PulseAll(_gate);
-    }
-
-    private void CloseIdle()
-    {
-        while (_idle.TryPop(out var reader)) reader.End();
-    }
+    // LMDB forbids this while a transaction reads. Those of the versions never do, so nothing points into its map.
+    private void Grow() => Lmdb.Check(Lmdb.SetMapSize(_handle, (nuint)(_mapBytes = 2 * Math.Max(_mapBytes, UsedBytes))), "env_set_mapsize");
 }

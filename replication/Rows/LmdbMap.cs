@@ -2,7 +2,7 @@ using Gateway.Replication.Disks;
 
 namespace Gateway.Replication.Rows;
 
-/// <summary>Chooses how much address space the rows get. It costs nothing, and a map that must grow holds up changes.</summary>
+/// <summary>Chooses how much address space the rows get. It costs nothing, and a flush that fills the map runs again.</summary>
 internal static class LmdbMap
 {
     public const long BytesMax = 1L << 40;

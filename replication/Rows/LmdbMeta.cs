@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using System.Runtime.InteropServices;
+using Gateway.Replication.Rows.Pages;
 
 namespace Gateway.Replication.Rows;
 
@@ -24,35 +24,32 @@ internal readonly record struct LmdbMeta(
     private const int Bytes = 72;
     private const ulong Format = 3;
 
-    /// <summary>Unmanaged and never freed: one per process.</summary>
-    private static readonly nint KeyData = AllocateKey();
+    private static readonly byte[] Key = [.. Enumerable.Repeat((byte)0xFF, KeyBytes)];
+
+    /// <summary>The tables of the runs are entries in the table of the rows too.</summary>
+    public static IReadOnlyList<byte[]> TableNames { get; } =
+        [.. Enumerable.Range('0', LmdbEnvironment.RunTablesCount).Select(digit => (byte[])[.. Key, (byte)digit])];
 
     /// <summary>The file is of format 1 or 2.</summary>
     public bool LacksChecksums { get; private init; }
 
-    private static unsafe Lmdb.Bytes Key => new((void*)KeyData, KeyBytes);
-
     /// <summary>True for this key, and for the names of tables, which begin with it.</summary>
-    public static bool IsBesideRows(in Lmdb.Bytes key) => key.Length <= KeyBytes + 1 && key.Span.StartsWith(Key.Span);
+    public static bool IsBesideRows(ReadOnlySpan<byte> key) => key.Length <= KeyBytes + 1 && key.StartsWith(Key);
 
     /// <exception cref="LmdbException">It is damaged, or of a newer format.</exception>
-    public static unsafe LmdbMeta Read(LmdbReader reader, uint table)
+    public static LmdbMeta Read(LmdbTree rows)
     {
-        var key = Key;
-        Lmdb.Bytes value;
-        LmdbMeta meta = default;
-        var result = Lmdb.Get(reader.Transaction, table, &key, &value);
-        if (result != Lmdb.NotFound)
-        {
-            reader.Damage.CheckRead(result, "get");
-            meta = Parse(value) ?? throw reader.Damage.Note("their position is damaged or in another format");
-        }
+        var exists = rows.TryGetUnchecked(Key, out var value);
+        var meta = exists ? Parse(value) ?? throw rows.Pages.Damage.Note("their position is damaged or in another format") : default;
 
         // A position or a table whose key is damaged would pass for one that was never written.
-        reader.Damage.CheckRead(Lmdb.GetShape(reader.Transaction, table, out var shape), "stat");
-        var beside = LmdbEnvironment.RunTablesCount + (result == 0 ? 1 : 0);
-        return (long)shape.Entries <= meta.Count + beside ? meta : throw reader.Damage.Note("the file has more rows than it counts");
+        var beside = LmdbEnvironment.RunTablesCount + (exists ? 1 : 0);
+        rows.Pages.Require(rows.Record.Entries <= unchecked((ulong)(meta.Count + beside)), "the file has more rows than it counts");
+        return meta;
     }
+
+    /// <summary>To be called before any transaction, which changes the pages of these keys.</summary>
+    public static void CheckPages(LmdbTree rows) => new WriteCheck(rows).BeforeDelete(Key, end: default);
 
     public unsafe void Write(nint transaction, uint table)
     {
@@ -66,16 +63,16 @@ internal readonly record struct LmdbMeta(
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[48..], WholeSince);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[56..], OpenRunBytes);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[64..], UncheckedThrough);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes[Bytes..], LmdbValue.CrcOf(Key.Span, bytes[..Bytes]));
-        fixed (byte* data = bytes)
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[Bytes..], LmdbValue.CrcOf(Key, bytes[..Bytes]));
+        fixed (byte* keyData = Key, data = bytes)
         {
-            var key = Key;
+            var key = new Lmdb.Bytes(keyData, KeyBytes);
             var value = new Lmdb.Bytes(data, bytes.Length);
             Lmdb.Check(Lmdb.Put(transaction, table, &key, &value, 0), "put");
         }
     }
 
-    private static LmdbMeta? Parse(Lmdb.Bytes value)
+    private static LmdbMeta? Parse(ReadOnlySpan<byte> value)
     {
         var format = value.Length switch
         {
@@ -84,12 +81,12 @@ internal readonly record struct LmdbMeta(
             Bytes + LmdbValue.CrcBytes when LmdbValue.TryUnwrap(Key, ref value) => Format,
             _ => 0UL,
         };
-        if (format == 0 || BinaryPrimitives.ReadUInt64LittleEndian(value.Span) != format) return null;
+        if (format == 0 || BinaryPrimitives.ReadUInt64LittleEndian(value) != format) return null;
 
         // What an earlier format lacks is zero.
         Span<byte> bytes = stackalloc byte[Bytes];
         bytes.Clear();
-        value.Span.CopyTo(bytes);
+        value.CopyTo(bytes);
         return new LmdbMeta(
             new AppliedPosition(
                 BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]),
@@ -103,12 +100,5 @@ internal readonly record struct LmdbMeta(
         {
             LacksChecksums = format < Format,
         };
-    }
-
-    private static unsafe nint AllocateKey()
-    {
-        var key = NativeMemory.Alloc(KeyBytes);
-        new Span<byte>(key, KeyBytes).Fill(0xFF);
-        return (nint)key;
     }
 }

@@ -9,10 +9,7 @@ namespace Gateway.Replication.Rows;
 /// (<see cref="BufferedFile"/>). A crash loses those, and the journal is replayed. A file that cannot be trusted is set aside
 /// (<see cref="FormerRows"/>), and the rows are rebuilt from a checkpoint. Every read checks a checksum (<see cref="LmdbValue"/>).
 /// </summary>
-/// <remarks>
-/// While it stages, the writer has no snapshot of its own, because a map that must grow would wait for that snapshot. Staged batches
-/// should be published every few MiB.
-/// </remarks>
+/// <remarks>Staged batches should be published every few MiB.</remarks>
 public sealed class LmdbRowStore : IRowStore
 {
     private readonly LmdbDirectory _directory;
@@ -61,9 +58,6 @@ public sealed class LmdbRowStore : IRowStore
 
     /// <summary>The rows were set aside when they were opened, because they are damaged or do not add up to their hash.</summary>
     internal bool HasFoundDamage { get; private set; }
-
-    /// <inheritdoc cref="LmdbEnvironment.IsWaitingForReaders"/>
-    internal bool IsWaitingForReaders => _file.Environment.IsWaitingForReaders;
 
     /// <summary>Opens or creates the rows in a directory of their own.</summary>
     /// <exception cref="IOException">Another process has them open.</exception>
@@ -163,7 +157,7 @@ public sealed class LmdbRowStore : IRowStore
     /// <summary>To be called when the rows have caught up with the journal: the rebuild has succeeded.</summary>
     internal async Task DropFormerAsync()
     {
-        if (HasFormer && (await FlushAsync() || !_directory.Former.IsNeeded)) _directory.Former.Delete();
+        if (HasFormer && (await FlushAsync() || (_file.IsDiskFull && !_directory.Former.IsNeeded))) _directory.Former.Delete();
     }
 
     /// <summary>
@@ -229,11 +223,9 @@ public sealed class LmdbRowStore : IRowStore
         var damage = directory.WatchDamage();
         var environment = directory.OpenEnvironment(damage);
         LmdbRowStore? store = null;
-        LmdbMeta meta;
+        var meta = environment.Version.Meta;
         try
         {
-            meta = environment.ReadMeta();
-
             // Rows without a position come from a rebuild that did not end.
             if (!meta.LacksChecksums && (meta.Position.Index > 0 || meta.Count == 0))
             {

@@ -1,22 +1,23 @@
 using Gateway.Replication.Rows.Buffers;
 using Gateway.Replication.Rows.History;
+using Gateway.Replication.Rows.Pages;
 
 namespace Gateway.Replication.Rows;
 
-/// <summary>A read transaction and the write buffers over it, as a view of the rows.</summary>
-internal sealed class LmdbSnapshot : IRowSnapshot
+/// <summary>A version of the file and the write buffers over it, as a view of the rows.</summary>
+internal sealed class LmdbSnapshot : IRowSnapshot, IPageReader
 {
     private readonly LmdbEnvironment _environment;
     private readonly RunFiles _files;
     private readonly BufferVersion? _older;
     private readonly BufferVersion? _newer;
-    private LmdbReader? _reader;
+    private LmdbVersion? _version;
     private List<IRunReader>? _runs;
 
     public LmdbSnapshot(
-        LmdbEnvironment environment, LmdbReader reader, RunFiles files, BufferVersion? older = null, BufferVersion? newer = null)
+        LmdbEnvironment environment, LmdbVersion version, RunFiles files, BufferVersion? older = null, BufferVersion? newer = null)
     {
-        (_environment, _reader, _files, _older, _newer) = (environment, reader, files, older, newer);
+        (_environment, _version, _files, _older, _newer) = (environment, version, files, older, newer);
         older?.Buffer.Hold();
         newer?.Buffer.Hold();
     }
@@ -27,9 +28,11 @@ internal sealed class LmdbSnapshot : IRowSnapshot
 
     public ulong SetHash => Meta.SetHash;
 
-    public LmdbReader Reader => _reader ?? throw new ObjectDisposedException(nameof(LmdbSnapshot));
+    public bool IsOpen => _version is not null;
 
-    public LmdbMeta Meta => (_newer ?? _older)?.Meta ?? LmdbMeta.Read(Reader, _environment.Table);
+    public LmdbMeta Meta => (_newer ?? _older)?.Meta ?? Version.Meta;
+
+    private LmdbVersion Version => _version ?? throw new ObjectDisposedException(nameof(LmdbSnapshot));
 
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
     {
@@ -39,15 +42,12 @@ internal sealed class LmdbSnapshot : IRowSnapshot
 
     public bool TryGet(int table, ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
     {
-        var reader = Reader;
+        var tree = Version.Tables[table];
         value = default;
-        if ((_newer?.Find(table, key, out value) ?? _older?.Find(table, key, out value)) is { } exists) return exists;
-        if (!reader.TryFind(_environment.Tables[table], KeyBytesMaxOf(table), key, out var found)) return false;
-        value = found.Span;
-        return true;
+        return _newer?.Find(table, key, out value) ?? _older?.Find(table, key, out value) ?? tree.TryGet(key, out value);
     }
 
-    public void NoteDamage(string problem) => Reader.Damage.Note(problem);
+    public void NoteDamage(string problem) => _environment.Damage.Note(problem);
 
     public IRowCursor? OpenRun(uint run)
     {
@@ -97,21 +97,18 @@ internal sealed class LmdbSnapshot : IRowSnapshot
 
     public IRowCursor OpenCursor(int table)
     {
-        IRowCursor cursor = Reader.OpenCursor(_environment.Tables[table], KeyBytesMaxOf(table));
+        IRowCursor cursor = new LmdbCursor(this, Version.Tables[table]);
         if (_older is not null) cursor = _older.OpenCursor(table, cursor);
         return _newer is null ? cursor : _newer.OpenCursor(table, cursor);
     }
 
     public void Dispose()
     {
-        if (_reader is not { } reader) return;
-        reader.CloseCursors();
+        if (_version is not { } version) return;
         foreach (var run in _runs ?? []) run.Dispose();
-        _reader = null;
-        _environment.Leave(reader);
+        _version = null;
+        _environment.Leave(version);
         _older?.Buffer.Release();
         _newer?.Buffer.Release();
     }
-
-    private static int KeyBytesMaxOf(int table) => table == LmdbEnvironment.RowsTable ? RowLimits.KeyBytesMax : OldValueKey.BytesMax;
 }

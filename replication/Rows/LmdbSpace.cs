@@ -15,6 +15,8 @@ internal sealed class LmdbSpace(string path) : IDisposable
     private readonly SafeFileHandle _file = LinuxDisk.OpenHandle(path, Libc.ReadWrite | Create | Libc.CloseOnExec);
     private long _allocatedBytes;
 
+    public SafeFileHandle File => _file;
+
     /// <summary>True when there is hardly any space, so that a write which failed may have failed for that reason.</summary>
     public bool IsShort => AvailableBytes < ShortBytes;
 

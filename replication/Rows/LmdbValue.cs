@@ -28,14 +28,24 @@ internal static unsafe class LmdbValue
         }
     }
 
-    /// <summary>Checks a stored value, and takes the checksum off.</summary>
-    public static bool TryUnwrap(in Lmdb.Bytes key, ref Lmdb.Bytes stored)
+    /// <summary>Deletes a row that must exist. Returns the result of LMDB.</summary>
+    public static int Delete(nint cursor, ReadOnlySpan<byte> key)
     {
-        // A damaged length may reach beyond the file.
-        if (stored.Length is < CrcBytes or > RowLimits.ValueBytesMax + CrcBytes) return false;
-        var bytes = stored.Span;
-        stored.Length -= CrcBytes;
-        return CrcOf(key.Span, bytes[..^CrcBytes]) == BinaryPrimitives.ReadUInt32LittleEndian(bytes[^CrcBytes..]);
+        fixed (byte* keyData = key)
+        {
+            var wanted = new Lmdb.Bytes(keyData, key.Length);
+            var result = Lmdb.MoveCursor(cursor, &wanted, null, Lmdb.ToKey);
+            return result == 0 ? Lmdb.DeleteAtCursor(cursor, 0) : result == Lmdb.NotFound ? Lmdb.Corrupted : result;
+        }
+    }
+
+    /// <summary>Checks a stored value, and takes the checksum off.</summary>
+    public static bool TryUnwrap(scoped ReadOnlySpan<byte> key, scoped ref ReadOnlySpan<byte> stored)
+    {
+        if (stored.Length < CrcBytes) return false;
+        var crc = BinaryPrimitives.ReadUInt32LittleEndian(stored[^CrcBytes..]);
+        stored = stored[..^CrcBytes];
+        return CrcOf(key, stored) == crc;
     }
 
     public static uint CrcOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>

@@ -1,3 +1,5 @@
+using Gateway.Replication.Rows.Pages;
+
 namespace Gateway.Replication.Rows.Buffers;
 
 /// <summary>Writes a buffer into one transaction of the file.</summary>
@@ -20,19 +22,22 @@ internal sealed class BufferFlush(LmdbEnvironment environment, BufferVersion ver
         // The rows come last, because their table lists the others.
         for (var table = environment.Tables.Count - 1; table >= 0; table--)
         {
-            if (version[table] != default) Write(transaction, environment.Tables[table], version[table]);
+            if (version[table] != default) Write(transaction, table, version[table]);
         }
 
         version.Meta.Write(transaction, environment.Table);
     }
 
-    private void Write(nint transaction, uint table, TableChanges changes)
+    private void Write(nint transaction, int number, TableChanges changes)
     {
+        var (table, before) = (environment.Tables[number], environment.Version.Tables[number]);
+        Check(new WriteCheck(before), changes);
         if (changes.IsCleared) environment.Damage.CheckRead(Lmdb.Drop(transaction, table, 0), "drop");
         Lmdb.Check(Lmdb.OpenCursor(transaction, table, out var cursor), "cursor_open");
         try
         {
-            foreach (var gap in Trees.List(changes.Gaps)) Delete(cursor, Trees.ValueOf(gap), Trees.KeyOf(gap));
+            using var rows = new LmdbCursor(environment.Version, before);
+            foreach (var gap in Trees.List(changes.Gaps)) Delete(cursor, rows, Trees.ValueOf(gap), Trees.KeyOf(gap));
             foreach (var nodes in Trees.List(changes.Puts).Chunk(PassRows))
             {
                 Put(cursor, nodes, isSecondPass: false);
@@ -45,12 +50,17 @@ internal sealed class BufferFlush(LmdbEnvironment environment, BufferVersion ver
         }
     }
 
-    private void Delete(nint cursor, ReadOnlySpan<byte> first, ReadOnlySpan<byte> end)
+    private void Check(WriteCheck check, TableChanges changes)
     {
-        var moves = new LmdbMoves(cursor, RowLimits.KeyBytesMax, environment.Damage);
-        var more = moves.TrySeek(first, out var key, out _);
-        for (; more && key.Span.SequenceCompareTo(end) < 0; more = moves.TryMove(Lmdb.CursorMove.Next, out key, out _))
-            environment.Damage.CheckRead(Lmdb.DeleteAtCursor(cursor, 0), "cursor_del");
+        if (changes.IsCleared) check.BeforeDelete(first: default, end: default);
+        foreach (var gap in Trees.List(changes.Gaps)) check.BeforeDelete(Trees.ValueOf(gap), Trees.KeyOf(gap));
+        foreach (var node in Trees.List(changes.Puts)) check.BeforePut(Trees.KeyOf(node));
+    }
+
+    private void Delete(nint cursor, LmdbCursor rows, ReadOnlySpan<byte> first, ReadOnlySpan<byte> end)
+    {
+        for (var more = rows.Seek(first); more && rows.Key.SequenceCompareTo(end) < 0; more = rows.MoveNext())
+            environment.Damage.CheckRead(LmdbValue.Delete(cursor, rows.Key), "cursor_del");
     }
 
     private void Put(nint cursor, int[] nodes, bool isSecondPass)

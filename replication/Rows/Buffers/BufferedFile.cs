@@ -13,7 +13,7 @@ internal sealed class BufferedFile : IDisposable
     /// <summary>A flush begins when the buffer is so full. The rest is for the time that the flush before it may still need.</summary>
     private const double DueFill = 0.75;
 
-    /// <summary>No client waits for a flush, so it gives way on a busy processor.</summary>
+    /// <summary>Clients wait for a flush only when both buffers fill, so it gives way on a busy processor.</summary>
     private const int Niceness = 10;
 
     private static readonly TimeSpan FlushPeriod = TimeSpan.FromSeconds(30);
@@ -50,6 +50,8 @@ internal sealed class BufferedFile : IDisposable
 
     /// <summary>A flush has failed for another reason than a lack of space or memory, and none is tried again.</summary>
     public bool HasFailed => _failure is not (null or DiskException { Fault: DiskFault.Full } or LmdbException { IsShortage: true });
+
+    public bool IsDiskFull => _failure is DiskException { Fault: DiskFault.Full };
 
     private double Fill =>
         _newer?.Buffer is { } buffer ? Math.Max((double)buffer.Bytes / _options.BufferBytes, (double)buffer.Rows / _options.BufferRows) : 0;
@@ -136,7 +138,7 @@ internal sealed class BufferedFile : IDisposable
 
     // Under the lock, the file has nothing of the newer buffer. It may have the older one already, which gives the same rows.
     private LmdbSnapshot? TryOpen(BufferVersion? newer) =>
-        !_isClosed && Environment.TryEnter() is { } reader ? new LmdbSnapshot(Environment, reader, _runs, _older, newer) : null;
+        !_isClosed && Environment.TryEnter() is { } version ? new LmdbSnapshot(Environment, version, _runs, _older, newer) : null;
 
     private void Request()
     {

@@ -1,4 +1,6 @@
 using System.Globalization;
+using Gateway.Replication.Disks;
+using Gateway.Replication.Rows.Pages;
 
 namespace Gateway.Replication.Rows.History;
 
@@ -13,31 +15,26 @@ internal sealed class RunFile
 
     private const int NameBytes = 3 * 8 + 2;
 
-    private readonly nint _environment;
-    private readonly uint _table;
-    private readonly Stack<LmdbReader> _idle = new();
-    private readonly LmdbDamage _damage;
-    private int _readers;
+    private readonly Lock _gate = new();
+    private readonly FileMap _map;
+    private readonly LmdbTree _oldValues;
     private bool _isDropped;
 
     private RunFile(string path, uint first, uint last, LmdbDamage damage)
     {
-        (Path, First, Last, _damage) = (path, first, last, damage);
-        Bytes = new FileInfo(path).Length;
-        Lmdb.Check(Lmdb.CreateEnvironment(out _environment), "env_create");
+        using var file = LinuxDisk.OpenHandle(path, Libc.ReadOnly | Libc.CloseOnExec);
+        (Path, First, Last, Bytes) = (path, first, last, RandomAccess.GetLength(file));
+
+        // A head that ends before the file is that of an earlier transaction, which lacks the last values.
+        if (LmdbHead.Read(file) is not { } head || head.UsedBytes < Bytes) throw Lmdb.Failure(Lmdb.Corrupted, "the head of a run");
+        _map = new FileMap(file, Bytes, readsAhead: true);
         try
         {
-            Lmdb.Check(Lmdb.SetMapSize(_environment, (nuint)Bytes), "env_set_mapsize");
-            const uint flags = Lmdb.OneFile | Lmdb.ReadOnly | Lmdb.NoLock | Lmdb.NoThreadLocal;
-            LmdbFile.Open(_environment, path, flags);
-            Lmdb.Check(Lmdb.Begin(_environment, 0, Lmdb.ReadOnly, out var transaction), "txn_begin");
-            _idle.Push(new LmdbReader(transaction, _damage));
-            Lmdb.Check(Lmdb.OpenTable(transaction, 0, 0, out _table), "dbi_open");
-            Lmdb.Reset(transaction);
+            _oldValues = new LmdbPages(_map, head, Bytes, OldValueKey.BytesMax, damage).Main;
         }
         catch
         {
-            Close();
+            _map.Release();
             throw;
         }
     }
@@ -72,82 +69,44 @@ internal sealed class RunFile
     /// <summary>Null when the file has been dropped.</summary>
     public IRunReader? Enter()
     {
-        LmdbReader? reader;
-        lock (_idle)
+        lock (_gate)
         {
             if (_isDropped) return null;
-            _readers++;
-            _idle.TryPop(out reader);
+            _map.Hold();
         }
 
-        try
-        {
-            if (reader is null)
-            {
-                Lmdb.Check(Lmdb.Begin(_environment, 0, Lmdb.ReadOnly, out var transaction), "txn_begin");
-                reader = new LmdbReader(transaction, _damage);
-            }
-            else
-            {
-                Lmdb.Check(Lmdb.Renew(reader.Transaction), "txn_renew");
-            }
-
-            return new Reader(this, reader);
-        }
-        catch
-        {
-            Leave(null);
-            throw;
-        }
+        return new Reader(this);
     }
 
     /// <summary>Closes the file. Views that read it keep it until they end.</summary>
     public void Drop()
     {
-        lock (_idle)
+        lock (_gate)
         {
             if (_isDropped) return;
             _isDropped = true;
-            if (_readers == 0) Close();
         }
+
+        _map.Release();
     }
 
     private static bool TryRead(string name, int part, out uint value) => uint.TryParse(
         name.AsSpan(part * 9, 8), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value);
 
-    private void Leave(LmdbReader? reader)
+    private sealed class Reader(RunFile file) : IRunReader, IPageReader
     {
-        if (reader is not null) Lmdb.Reset(reader.Transaction);
-        lock (_idle)
-        {
-            _readers--;
-            if (reader is not null) _idle.Push(reader);
-            if (_isDropped && _readers == 0) Close();
-        }
-    }
-
-    private void Close()
-    {
-        while (_idle.TryPop(out var reader)) reader.End();
-        Lmdb.CloseEnvironment(_environment);
-    }
-
-    private sealed class Reader(RunFile file, LmdbReader reader) : IRunReader
-    {
-        private bool _isDisposed;
+        public bool IsOpen { get; private set; } = true;
 
         public uint First => file.First;
 
         public uint Last => file.Last;
 
-        public IRowCursor OpenCursor() => reader.OpenCursor(file._table, OldValueKey.BytesMax);
+        public IRowCursor OpenCursor() => new LmdbCursor(this, file._oldValues);
 
         public void Dispose()
         {
-            if (_isDisposed) return;
-            _isDisposed = true;
-            reader.CloseCursors();
-            file.Leave(reader);
+            if (IsOpen) file._map.Release();
+            IsOpen = false;
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Gateway.Replication.Disks;
+using Gateway.Replication.Rows.Pages;
 
 namespace Gateway.Replication.Rows.History;
 

@@ -34,4 +34,13 @@ internal static class DamagedRows
 
         File.WriteAllBytes(path, file);
     }
+
+    public static void Flip(string path, int bit)
+    {
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        Span<byte> one = stackalloc byte[1];
+        RandomAccess.Read(file, one, bit / 8);
+        one[0] ^= (byte)(1 << (bit % 8));
+        RandomAccess.Write(file, one, bit / 8);
+    }
 }

@@ -300,17 +300,15 @@ public sealed class LmdbRowStoreTests(int bufferRows) : RowStoreConformance
     }
 
     [Test]
-    public async Task A_reader_does_not_wait_for_a_map_that_waits_for_another_reader()
+    public void The_map_grows_while_a_reader_keeps_its_rows()
     {
         using var small = LmdbRowStore.Open(NewDirectory(), Options with { MapBytes = 2 << 20, BufferRows = 100 });
-        var pinning = small.OpenSnapshot();
-        var writing = Task.Factory.StartNew(() => Fill(small, 4000), TaskCreationOptions.LongRunning);
-        await Owner.TestCluster.UntilAsync(() => Walk(small) > 0 && small.IsWaitingForReaders, "the map is too small");
-
-        Assert.That(Walk(small), Is.InRange(1, 3999));
-        pinning.Dispose();
-        await writing;
-        Assert.That(Walk(small), Is.EqualTo(4000));
+        Fill(small, 200);
+        Assert.That(small.FlushAsync, Is.True);
+        using var pinning = small.OpenSnapshot();
+        Fill(small, 200, deletes: true);
+        Fill(small, 4000);
+        Assert.That((RowSum.Read(pinning, default), Walk(small)), Is.EqualTo((new RowSum(200, pinning.SetHash), 4000)));
     }
 
     [Test]
@@ -321,9 +319,9 @@ public sealed class LmdbRowStoreTests(int bufferRows) : RowStoreConformance
         using var rows = LmdbRowStore.Open(directory, Options with { MapBytes = 0 });
         Fill(rows, 200);
 
-        var range = File.ReadLines("/proc/self/maps").Single(line => line.EndsWith(Path.Join(directory, "data.mdb"), StringComparison.Ordinal))
-            .Split(' ')[0].Split('-').Select(address => Convert.ToInt64(address, 16)).ToArray();
-        Assert.That(range[1] - range[0], Is.EqualTo(1L << 40));
+        var ranges = File.ReadLines("/proc/self/maps").Where(line => line.EndsWith(Path.Join(directory, "data.mdb"), StringComparison.Ordinal))
+            .Select(line => line.Split(' ')[0].Split('-').Select(address => Convert.ToInt64(address, 16)).ToArray());
+        Assert.That(ranges.Max(range => range[1] - range[0]), Is.EqualTo(1L << 40));
         Assert.That(new FileInfo(Path.Join(directory, "data.mdb")).Length, Is.LessThan(1 << 20));
     }
 

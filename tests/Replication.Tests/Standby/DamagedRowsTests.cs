@@ -144,7 +144,7 @@ public sealed class DamagedRowsTests : IAsyncDisposable
     private void ChangeMeta(Func<LmdbMeta, LmdbMeta> change)
     {
         using var environment = new LmdbEnvironment(_cluster.RowsDirectory, new LmdbOptions(), new LmdbDamage(_cluster.RowsDirectory));
-        var meta = change(environment.ReadMeta());
+        var meta = change(environment.Version.Meta);
         environment.Write(transaction => meta.Write(transaction, environment.Table));
     }
 }
