@@ -14,7 +14,9 @@ internal static class StatusTables
         cluster ??= ClusterStatus.Of(report);
         var all = cluster.Gateways.Select(gateway => gateway.Status).ToList();
         console.Print($"cluster {report.ClusterId}, up {TimeSpan.FromSeconds((long)all.Max(one => one.UptimeSeconds)):g}");
-        foreach (var line in VersionText.Lines(all[0].Processes ?? [])) console.WriteLine(PlainText.Of(line));
+        // An older gateway lacks some fields.
+        var processes = all.Find(one => one.Processes is { Count: > 0 })?.Processes ?? [];
+        foreach (var line in VersionText.Lines(processes)) console.WriteLine(PlainText.Of(line));
         if (report.Machines is { } machines) MachineTables.WriteSummary(console, machines);
         if (cluster.Silent.Count > 0) console.Print($"[yellow]no report from gateway {string.Join(", ", cluster.Silent)}[/]");
         foreach (var one in all.SelectMany(one => one.Certificates).DistinctBy(one => (one.Role, one.Name, one.State))) Write(console, one);
@@ -22,7 +24,8 @@ internal static class StatusTables
         console.Print($"clients: {cluster.Clients.Connections} connections, {cluster.Clients.Mounts.Count} mounts");
         console.Print($"rates:   {cluster.Rates.Requests:N0} requests/s");
         console.Print($"         read {Size(cluster.Rates.ReadBytes)}/s, written {Size(cluster.Rates.WrittenBytes)}/s");
-        if (all[0].EncryptionAtRest is { } disks) console.WriteLine(PlainText.Of(DescribeEncryption(disks)));
+        if (all.Find(one => one.EncryptionAtRest is not null)?.EncryptionAtRest is { } disks)
+            console.WriteLine(PlainText.Of(DescribeEncryption(disks)));
         foreach (var gateway in cluster.Gateways) WriteLoops(console, gateway.Status, all.Count > 1 ? $"gateway {gateway.Name} " : "");
     }
 
