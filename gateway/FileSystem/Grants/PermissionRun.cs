@@ -45,6 +45,9 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         return status;
     }
 
+    /// <summary>A preview was null because it could not be worked out.</summary>
+    public bool HasMissedPreview { get; private set; }
+
     /// <summary>The permissions of an inode before and after the change; null if the job will fail.</summary>
     /// <param name="below">Null for the top. What the directories above an inode pass down is not considered.</param>
     public (InodePermissions Before, InodePermissions After)? Preview(ulong? below = null)
@@ -53,7 +56,13 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         using var rows = tree.Store.OpenSnapshot();
         if (!InodeRows.TryGet(rows, number, out var inode)) return null;
         var item = new Item(new InodeId(number, inode.Generation), 0, job.Path, IsWalked: false, IsPrivate: false);
-        if ((below is null && item.Id != job.Top) || Plan([item], out var mutations) != FileStatus.Ok) return null;
+        if (below is null && item.Id != job.Top) return null;
+        if (Plan([item], out var mutations) != FileStatus.Ok)
+        {
+            HasMissedPreview = true;
+            return null;
+        }
+
         var before = InodePermissions.Read(rows, number, inode);
         return mutations[0].Decide(rows, number, inode, before) is { } after ? (before, after) : null;
     }

@@ -28,7 +28,8 @@ internal sealed class AccessForecast(FileTree tree, PermissionJob job, Trustees 
         if (!job.IsRecursive || !(job.Replaces || job.Source is not null)) return preview;
 
         var own = new PermissionSurvey(tree, surveyed, goesOn, cancellation).FindOwnLists(job.Replaces ? null : OpensAgain);
-        return preview with { OwnLists = [.. own.First.Select(one => one.Path)], OwnListCount = own.Count, IsComplete = own.IsComplete };
+        var isComplete = own.IsComplete && !run.HasMissedPreview;
+        return preview with { OwnLists = [.. own.First.Select(one => one.Path)], OwnListCount = own.Count, IsComplete = isComplete };
 
         // Those whom the job names are meant to gain.
         bool OpensAgain(ulong number) => run.Preview(number) is var (now, then)
