@@ -185,4 +185,17 @@ public static class RowStoreExtensions
         if (sum != expected) rows.NoteDamage($"at entry {rows.Position.Index} {sum} are found, but {expected} are counted");
         return sum == expected;
     }
+
+    /// <summary>All rows as row batches, each valid until the next. There is at least one, which may be empty.</summary>
+    public static IEnumerable<ReadOnlyMemory<byte>> ReadBatches(this IRowCursor rows)
+    {
+        const int batchBytes = 256 << 10;
+        var (batch, more) = (new RowBatchWriter(), rows.Seek(default));
+        do
+        {
+            for (batch.Clear(); more && batch.Bytes < batchBytes; more = rows.MoveNext()) batch.PutRead(rows.Key, rows.Value);
+            yield return batch.WrittenMemory;
+        }
+        while (more);
+    }
 }

@@ -5,10 +5,6 @@ namespace Gateway.Replication.Rows;
 /// <summary>Copies <see cref="FormerRows"/> over other rows, the way a checkpoint is loaded: the position comes last.</summary>
 internal sealed class RowCopy(IRowStore target, RunFiles targetRuns)
 {
-    private const int BatchBytes = 1 << 20;
-
-    private readonly RowBatchWriter _batch = new();
-
     /// <param name="doubtsAll">A rebuild has failed, so new checkpoints are needed even if there are none yet.</param>
     public void Run(LmdbSnapshot source, RunFiles sourceRuns, bool doubtsAll)
     {
@@ -26,7 +22,7 @@ internal sealed class RowCopy(IRowStore target, RunFiles targetRuns)
     private void CopyRows(LmdbSnapshot source)
     {
         using var rows = source.OpenCursor();
-        Copy(rows, () => target.Apply(new RowBatchReader(_batch.Written), default));
+        foreach (var batch in rows.ReadBatches()) target.Apply(new RowBatchReader(batch.Span), default);
     }
 
     // After the rows, because the files of runs that no history needs are deleted.
@@ -43,11 +39,11 @@ internal sealed class RowCopy(IRowStore target, RunFiles targetRuns)
 
         if (!source.HasTable(open)) return;
         using var oldValues = source.OpenRun(open)!;
-        Copy(oldValues, () =>
+        foreach (var batch in oldValues.ReadBatches())
         {
-            target.StageRun(open, new RowBatchReader(_batch.Written));
+            target.StageRun(open, new RowBatchReader(batch.Span));
             target.Publish();
-        });
+        }
     }
 
     private void Add(IRunReader runs)
@@ -64,18 +60,5 @@ internal sealed class RowCopy(IRowStore target, RunFiles targetRuns)
         {
             runs.Dispose();
         }
-    }
-
-    // Writes at least once.
-    private void Copy(IRowCursor rows, Action write)
-    {
-        var more = rows.Seek(default);
-        do
-        {
-            _batch.Clear();
-            for (; more && _batch.Bytes < BatchBytes; more = rows.MoveNext()) _batch.PutRead(rows.Key, rows.Value);
-            write();
-        }
-        while (more);
     }
 }

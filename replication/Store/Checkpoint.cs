@@ -25,6 +25,8 @@ public sealed partial record Checkpoint(
 
     public uint? OpenRunNumber => OpenRun?.Number;
 
+    public int OpenRunSlices => OpenRun?.Slices.Count ?? 0;
+
     /// <summary>What the rows must add up to.</summary>
     public RowSum Sum => new(Count, SetHash);
 
@@ -92,30 +94,23 @@ public sealed partial record Checkpoint(
 
     private async ValueTask<StoreOutcome> LoadAsync(ISliceStorage slices, IRowStore rows, CancellationToken cancellation)
     {
-        var outcome = StoreOutcome.Ok;
-        await foreach (var batch in MergeAsync(ReadAsync, cancellation))
+        var reader = new LayerReader(slices);
+        await foreach (var batch in MergeAsync(reader.ReadAsync, cancellation))
         {
-            if (batch is null) return outcome;
+            if (batch is null) return reader.Outcome;
             rows.Apply(new RowBatchReader(batch.Value.Span), default);
         }
 
-        if (OpenRun is not { } run) return outcome;
+        if (OpenRun is not { } run) return reader.Outcome;
 
         AddOldValues(rows, run.Number, default);
         foreach (var slice in run.Slices)
         {
-            if (await ReadAsync(slice, cancellation) is not { } part) break;
+            if (await reader.ReadAsync(slice, cancellation) is not { } part) break;
             AddOldValues(rows, run.Number, part);
         }
 
-        return outcome;
-
-        async Task<ReadOnlyMemory<byte>?> ReadAsync(SliceRef slice, CancellationToken stop)
-        {
-            (outcome, var batch) = await CheckpointSlice.ReadAsync(slice, slices, stop);
-            if (outcome != StoreOutcome.Ok) return null;
-            return batch;
-        }
+        return reader.Outcome;
     }
 
     private static void AddOldValues(IRowStore rows, uint run, ReadOnlyMemory<byte> oldValues)

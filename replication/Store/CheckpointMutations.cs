@@ -20,7 +20,8 @@ internal sealed class RecordCheckpoint(Checkpoint manifest, IReadOnlyList<Sliced
     public IEnumerable<SliceRef> AllSlices => manifest.AllSlices.Concat(runs.SelectMany(run => run.Slices));
 
     /// <summary>The manifest has to fit into one row, which is enough for about 170 GiB of layers.</summary>
-    public bool Fits => _payload.Length <= RowLimits.ValueBytesMax && runs.All(run => run.Slices.Count <= Checkpoint.RunSlicesMax);
+    public bool Fits => _payload.Length <= RowLimits.ValueBytesMax
+        && runs.Select(run => run.Slices.Count).Append(manifest.OpenRunSlices).Max() <= Checkpoint.RunSlicesMax;
 
     public override JournalEntryType EntryType => JournalEntryType.Checkpoint;
 

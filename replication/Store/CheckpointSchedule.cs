@@ -29,8 +29,8 @@ internal sealed class CheckpointSchedule(
     /// <summary>This many make a long pause: half a minute.</summary>
     private const int LongPauseTicks = 60;
 
-    /// <summary>After so many retries, ten seconds apart, no space is on its way back any more.</summary>
-    private const int PatientRetries = 2;
+    /// <summary>After this many, no space is on its way back any more: fifteen seconds.</summary>
+    private const int PatientTicks = 30;
 
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
@@ -38,7 +38,8 @@ internal sealed class CheckpointSchedule(
     private long _dueAt = -1;
     private long _journalBytes;
     private int _quietTicks;
-    private int _retries;
+    private int _fullTicks;
+    private volatile bool _isFull;
     private volatile Checkpoint? _last;
     private volatile Checkpoint? _beforeLast;
     private volatile bool _failed;
@@ -66,6 +67,8 @@ internal sealed class CheckpointSchedule(
     /// <summary>Called by the sequencer twice a second. Returns at once: true when it has begun a checkpoint.</summary>
     public bool Tick()
     {
+        _fullTicks = _isFull ? Math.Min(_fullTicks + 1, PatientTicks) : 0;
+
         // Each pause is checked only once, so ticks do not count while no checkpoint can be started.
         if (!_running.IsCompleted || !slices.HasEnoughNodes) return false;
         if (_quietTicks == LongPauseTicks && !KeepsDoubted) return false;
@@ -102,9 +105,7 @@ internal sealed class CheckpointSchedule(
     /// </summary>
     public void Retry()
     {
-        if (!_failed || !_running.IsCompleted) return;
-        Interlocked.Increment(ref _retries);
-        _ = RunAsync();
+        if (_failed) _ = RunAsync();
     }
 
     /// <summary>Begins a checkpoint if the journal takes more than this, without waiting for a pause. Two make it shrink.</summary>
@@ -179,17 +180,19 @@ internal sealed class CheckpointSchedule(
             var (outcome, manifest) = slices.HasEnoughNodes
                 ? await writer.WriteAsync(doubtedThrough, _stop.Token)
                 : (StoreOutcome.Unavailable, null);
+            _isFull = outcome == StoreOutcome.NoSpace;
             if (manifest is not null)
             {
-                StoreLog.CheckpointWritten(logger, manifest.Position.Index, manifest.Count, manifest.Bytes);
+                StoreLog.CheckpointWritten(logger, manifest.Position.Index, manifest.Count, manifest.Bytes, manifest.Layers.Count - 1);
                 Volatile.Write(ref _dueAt, DueBehind(manifest));
-                (_retries, _failed) = (0, false);
+                _failed = false;
                 return manifest;
             }
 
             StoreLog.CheckpointFailed(logger, outcome);
-            var staysFull = outcome == StoreOutcome.NoSpace && _retries >= PatientRetries;
-            if (staysFull && await writer.TryFreeOlderAsync(doubtedThrough, _stop.Token)) StoreLog.OlderCheckpointFreed(logger);
+            var staysFull = _isFull && Volatile.Read(ref _fullTicks) == PatientTicks;
+            if (staysFull && await writer.TryFreeOlderAsync(() => Volatile.Read(ref _doubtedThrough), _stop.Token))
+                StoreLog.OlderCheckpointFreed(logger);
         }
         catch (OperationCanceledException)
         {

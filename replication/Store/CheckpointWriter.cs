@@ -53,18 +53,19 @@ internal sealed class CheckpointWriter(
     /// For a volume that is too full for a third checkpoint, where removing files would only lengthen the journal. Frees the older one if
     /// the rows have become fewer than it has, and the nodes have read the newer one back.
     /// </summary>
-    public async Task<bool> TryFreeOlderAsync(ulong doubtedThrough, CancellationToken cancellation)
+    public async Task<bool> TryFreeOlderAsync(Func<ulong> doubtedThrough, CancellationToken cancellation)
     {
         List<Checkpoint> kept;
         long count;
         using (var snapshot = rows.OpenSnapshot()) (kept, count) = (Checkpoint.ReadAll(snapshot), snapshot.Count);
-        if (kept is not [.., var older, var newer] || count >= older.Changes || newer.BaseIndex <= doubtedThrough) return false;
+        if (kept is not [.., var older, var newer] || count >= older.Count) return false;
         foreach (var slice in newer.AllSlices)
         {
             if (await slices.VerifySliceAsync(slice, cancellation) != StoreOutcome.Ok) return false;
         }
 
-        return await store.ExecuteAsync(new ForgetCheckpoints(kept: 1), CancellationToken.None) == StoreOutcome.Ok;
+        return newer.BaseIndex > doubtedThrough()
+            && await store.ExecuteAsync(new ForgetCheckpoints(kept: 1), CancellationToken.None) == StoreOutcome.Ok;
     }
 
     private static async Task<List<SlicedRun>?> WriteRunsAsync(IRowSnapshot snapshot, LayerWriter writer)

@@ -4,8 +4,8 @@ namespace Gateway.Replication.Store;
 
 internal static partial class StoreLog
 {
-    [LoggerMessage(4001, LogLevel.Information, "Checkpoint at entry {Index}: {Rows} rows in {Bytes} bytes.")]
-    public static partial void CheckpointWritten(ILogger logger, ulong index, long rows, long bytes);
+    [LoggerMessage(4001, LogLevel.Information, "Checkpoint at entry {Index}: {Rows} rows in {Bytes} bytes, with {Deltas} deltas.")]
+    public static partial void CheckpointWritten(ILogger logger, ulong index, long rows, long bytes, int deltas);
 
     [LoggerMessage(
         4002, LogLevel.Warning, "No checkpoint could be written: {Outcome}. The journal keeps growing until a checkpoint succeeds.")]

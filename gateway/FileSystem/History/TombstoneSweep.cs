@@ -14,7 +14,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
 
     private static readonly TimeSpan DefaultPause = TimeSpan.FromMinutes(10);
 
-    /// <summary>The pause grows by this for each row that had to stay. So millions of them cost no more reads than a few.</summary>
+    /// <summary>Each row that stays adds this to the pause, which limits the average rate of reads.</summary>
     private static readonly TimeSpan PausePerRow = TimeSpan.FromMilliseconds(20);
 
     private (uint Floor, int Snapshots, uint Newest)? _swept;

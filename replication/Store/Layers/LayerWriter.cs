@@ -3,12 +3,12 @@ using Gateway.Replication.Slices;
 
 namespace Gateway.Replication.Store.Layers;
 
-/// <summary>Writes the slices of one checkpoint, one at a time. After a failure it writes no more.</summary>
+/// <summary>Writes the slices of a checkpoint in order, and stops at the first failure.</summary>
 internal sealed class LayerWriter(ISliceStorage slices, CancellationToken cancellation)
 {
-    private const int BatchBytes = 256 << 10;
+    private readonly LayerReader _reader = new(slices);
 
-    /// <summary>The first failure of a write. Damaged if what was to be written could not be read.</summary>
+    /// <summary>The first failure, of a write or of a read.</summary>
     public StoreOutcome Outcome { get; private set; } = StoreOutcome.Ok;
 
     public List<SliceRef> Written { get; } = [];
@@ -17,9 +17,10 @@ internal sealed class LayerWriter(ISliceStorage slices, CancellationToken cancel
     public RowSum Sum { get; private set; }
 
     /// <inheritdoc cref="CheckpointLayer.ReadBatches"/>
-    public IEnumerable<Task<ReadOnlyMemory<byte>?>> Read(CheckpointLayer layer) => layer.ReadBatches(ReadAsync, cancellation);
+    public IEnumerable<Task<ReadOnlyMemory<byte>?>> Read(CheckpointLayer layer) => layer.ReadBatches(_reader.ReadAsync, cancellation);
 
-    public Task<CheckpointLayer?> WriteAsync(IRowCursor rows) => WriteAsync(Batch(rows).ToAsyncEnumerable());
+    public Task<CheckpointLayer?> WriteAsync(IRowCursor rows) =>
+        WriteAsync(rows.ReadBatches().Select(batch => (ReadOnlyMemory<byte>?)batch).ToAsyncEnumerable());
 
     /// <summary>Null after a failure.</summary>
     /// <param name="batches">Sorted changes. Null stands for some that cannot be read.</param>
@@ -29,7 +30,7 @@ internal sealed class LayerWriter(ISliceStorage slices, CancellationToken cancel
         Sum = default;
         await foreach (var batch in batches)
         {
-            if (batch is null) Outcome = StoreOutcome.Damaged;
+            if (batch is null) Outcome = _reader.Outcome == StoreOutcome.Ok ? StoreOutcome.Damaged : _reader.Outcome;
             if (Outcome != StoreOutcome.Ok) return null;
             for (changes.Rest = batch!.Value; changes.MoveNext();)
             {
@@ -49,22 +50,6 @@ internal sealed class LayerWriter(ISliceStorage slices, CancellationToken cancel
         var needless = Written.Except(needed).ToHashSet();
         Written.RemoveAll(needless.Contains);
         if (needless.Count > 0) slices.Discard([.. needless.Select(slice => slice.Id)]);
-    }
-
-    private static IEnumerable<ReadOnlyMemory<byte>?> Batch(IRowCursor rows)
-    {
-        var batch = new RowBatchWriter();
-        for (var more = rows.Seek(default); more; batch.Clear())
-        {
-            for (; more && batch.Bytes < BatchBytes; more = rows.MoveNext()) batch.PutRead(rows.Key, rows.Value);
-            yield return batch.WrittenMemory;
-        }
-    }
-
-    private async Task<ReadOnlyMemory<byte>?> ReadAsync(SliceRef slice, CancellationToken stop)
-    {
-        if (await CheckpointSlice.ReadAsync(slice, slices, stop) is not (StoreOutcome.Ok, var batch)) return null;
-        return batch;
     }
 
     private async Task<bool> TrySendAsync(CheckpointSlice slice)

@@ -63,6 +63,30 @@ public sealed class CheckpointScheduleTests
         return Ticks(schedule, 200).LastIndexOf('1');
     }
 
+    [Test]
+    public async Task The_older_checkpoint_of_a_full_volume_makes_space([Values("", "as many rows", "damage", "doubt", "too soon")] string obstacle)
+    {
+        await using var volume = await Volume.StartAsync(new VolumeStoreOptions { LayeredBytesMin = 0 }, time: new ManualTime());
+        await using var schedule = ScheduleOf(volume, 256 << 20);
+        Checkpoint? newer = null;
+        for (byte round = 0; round < 4; round++)
+        {
+            for (byte row = 0; row < (round == 0 ? 200 : 30); row++) await volume.Execute(context => context.Put([1, row], [round, .. new byte[100]]));
+            newer = await volume.Store.WriteCheckpointAsync();
+        }
+
+        for (byte row = 0; obstacle != "as many rows" && row < 100; row++) await volume.Execute(context => context.Delete([1, row]));
+        volume.Slices.Space = new StoreSpace(1 << 30, 0, 0);
+        await schedule.RunAsync();
+        if (obstacle == "damage") volume.Slices.Corrupt(newer!.AllSlices.First().Id);
+        if (obstacle == "doubt") schedule.Doubt(newer!.BaseIndex);
+
+        Ticks(schedule, obstacle == "too soon" ? 29 : 30);
+        for (var attempt = 0; attempt < 3; attempt++) await schedule.RunAsync();
+
+        Assert.That(volume.Slices.Stored, Is.SupersetOf(newer!.AllSlices.Select(slice => slice.Id)).And.Count.EqualTo(obstacle == "" ? 2 : 4));
+    }
+
     private static CheckpointSchedule ScheduleOf(Volume volume, int distance) => new(
         new VolumeStoreOptions { CheckpointBytesMin = distance, CheckpointEarlyBytes = Early },
         new CheckpointWriter(volume.Store, volume.Rows, volume.Slices, volume.Journal, new()), volume.Slices, NullLogger.Instance);

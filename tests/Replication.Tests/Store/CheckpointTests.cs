@@ -176,24 +176,6 @@ public sealed class CheckpointTests
         Assert.That(await volume.Store.WriteCheckpointAsync(), Is.Not.Null);
     }
 
-    [TestCase(true, false, ExpectedResult = 1)]
-    [TestCase(true, true, ExpectedResult = 2)]
-    [TestCase(false, false, ExpectedResult = 2)]
-    public async Task<int> The_older_checkpoint_makes_space_only_for_fewer_rows_and_beside_an_intact_one(bool deletes, bool isDamaged)
-    {
-        await using var volume = await Volume.StartAsync(Options);
-        for (byte i = 0; i < 20; i++) await volume.Execute(context => context.Put([1, i], [i]));
-        await volume.Store.WriteCheckpointAsync();
-        var newer = (await volume.Store.WriteCheckpointAsync())!.AllSlices.Single().Id;
-        for (byte i = 0; deletes && i < 10; i++) await volume.Execute(context => context.Delete([1, i]));
-        if (isDamaged) volume.Slices.Corrupt(newer);
-
-        await new CheckpointWriter(volume.Store, volume.Rows, volume.Slices, volume.Journal, Options).TryFreeOlderAsync(0, default);
-
-        Assert.That(volume.Slices.Stored, Does.Contain(newer));
-        return volume.Slices.Stored.Count;
-    }
-
     [Test]
     public async Task A_damaged_slice_leaves_empty_rows()
     {
