@@ -1,18 +1,20 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Gateway.Replication.Checksums;
 using Gateway.Replication.Disks;
 
 namespace Gateway.Replication.Control;
 
 /// <summary>
 /// The values of the embedded control plane: a human-readable JSON file, replaced as a whole (written beside,
-/// flushed, renamed, directory flushed).
+/// flushed, renamed, directory flushed). A checksum finds damage, and a copy corrects a flipped bit.
 /// </summary>
 internal sealed class ControlFile(IDisk disk)
 {
     private const string FileName = "control.json";
     private const string TemporaryName = "control.json.new";
+    private const string CopyName = "control.json.copy";
     private const int FormatVersion = 1;
     private const int FileBytesMax = 4 << 20;
 
@@ -27,7 +29,8 @@ internal sealed class ControlFile(IDisk disk)
 
         try
         {
-            var root = JsonNode.Parse(ReadAll())!;
+            var text = Encoding.UTF8.GetString(ReadCorrected());
+            var root = JsonChecksum.IsIntact(text) ? JsonNode.Parse(text)! : throw new FormatException("The checksum does not match.");
             if ((int?)root["format"] != FormatVersion) throw new ControlPlaneException($"{FileName} has an unknown format.");
             foreach (var (key, value) in root["values"]!.AsObject())
             {
@@ -59,34 +62,53 @@ internal sealed class ControlFile(IDisk disk)
         }
     }
 
-    private byte[] ReadAll()
+    // The copy may be older, or torn. Two versions differ all over their checksums, so one that differs in a single byte is the same.
+    private byte[] ReadCorrected()
     {
-        using var file = disk.Open(FileName);
-        if (file.Length > FileBytesMax) throw new ControlPlaneException($"{FileName} is too large.");
-        var bytes = new byte[file.Length];
-        return file.Read(0, bytes) == bytes.Length ? bytes : throw new ControlPlaneException($"{FileName} is truncated.");
+        var bytes = ReadAll(FileName);
+        var copy = disk.List().Contains(CopyName) ? ReadAll(CopyName) : [];
+        var isSame = copy.Length == bytes.Length && copy.Where((value, at) => value != bytes[at]).Count() == 1;
+        return isSame && JsonChecksum.Matches(Encoding.UTF8.GetString(copy)) ? copy : bytes;
     }
 
-    private static string Format(IReadOnlyDictionary<string, ControlValue> values, long version)
+    private byte[] ReadAll(string name)
+    {
+        using var file = disk.Open(name);
+        if (file.Length > FileBytesMax) throw new ControlPlaneException($"{name} is too large.");
+        var bytes = new byte[file.Length];
+        return file.Read(0, bytes) == bytes.Length ? bytes : throw new ControlPlaneException($"{name} is truncated.");
+    }
+
+    private static byte[] Format(IReadOnlyDictionary<string, ControlValue> values, long version)
     {
         var nodes = new JsonObject();
         foreach (var (key, value) in values)
             nodes[key] = new JsonObject { ["version"] = value.Version, ["value"] = JsonNode.Parse(value.Json) };
 
         var root = new JsonObject { ["format"] = FormatVersion, ["version"] = version, ["values"] = nodes };
-        return root.ToJsonString(Readable) + "\n";
+        return Encoding.UTF8.GetBytes(JsonChecksum.Add(root.ToJsonString(Readable) + "\n"));
     }
 
-    private void Write(string json)
+    private void Write(byte[] json)
     {
         if (disk.List().Contains(TemporaryName)) disk.Delete(TemporaryName);
         using (var file = disk.Create(TemporaryName))
         {
-            file.Write(0, Encoding.UTF8.GetBytes(json));
+            file.Write(0, json);
             file.Sync();
         }
 
         disk.Rename(TemporaryName, FileName);
         disk.SyncDirectory();
+        try
+        {
+            if (disk.List().Contains(CopyName)) disk.Delete(CopyName);
+            using var copy = disk.Create(CopyName);
+            copy.Write(0, json);
+        }
+        catch (DiskException)
+        {
+            // The change is durable. Without the copy, damage is still found.
+        }
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Gateway.Cluster.Records;
+using Gateway.Replication.Checksums;
 using Gateway.Replication.Disks;
 
 namespace Gateway.Cluster.Machines;

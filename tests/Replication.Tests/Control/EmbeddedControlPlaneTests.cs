@@ -110,6 +110,35 @@ public sealed class EmbeddedControlPlaneTests : ControlPlaneContract
     }
 
     [Test]
+    public async Task A_flipped_bit_is_corrected([Values("control.json", "control.json.copy")] string name)
+    {
+        using (var control = EmbeddedControlPlane.Open(_directory)) await control.CompareAndSetAsync("k", 0, "24", default);
+        var path = Path.Combine(_directory, name);
+        for (var bit = 0; bit < 8 * new FileInfo(path).Length; bit += 3)
+        {
+            Rows.DamagedRows.Flip(path, bit);
+            using (var control = EmbeddedControlPlane.Open(_directory)) Assert.That(await control.ReadAsync("k", default), Is.EqualTo(new ControlValue(1, "24")));
+            Rows.DamagedRows.Flip(path, bit);
+        }
+    }
+
+    [Test]
+    public async Task An_older_copy_does_not_replace_a_damaged_file()
+    {
+        var path = Path.Combine(_directory, "control.json");
+        using (var control = EmbeddedControlPlane.Open(_directory))
+        {
+            await control.CompareAndSetAsync("k", 0, "20", default);
+            var older = await File.ReadAllBytesAsync(path);
+            await control.CompareAndSetAsync("k", 1, "24", default);
+            await File.WriteAllBytesAsync(path + ".copy", older);
+        }
+
+        Rows.DamagedRows.Replace(path, ": 24"u8, ": 20"u8);
+        Assert.That(() => EmbeddedControlPlane.Open(_directory), Throws.TypeOf<ControlPlaneException>());
+    }
+
+    [Test]
     public async Task A_left_over_temporary_file_does_no_harm()
     {
         File.WriteAllText(Path.Combine(_directory, "control.json.new"), "half");
