@@ -50,6 +50,9 @@ public sealed record FileTreeOptions
     /// <summary>Slices of a file that cleaning adds up at once. More take further passes over its extents.</summary>
     internal int CleanedSlicesMax { get; init; } = 128 << 10;
 
+    /// <summary>Extents that each round searches for the waste of earlier versions.</summary>
+    internal int SearchedExtentsMax { get; init; } = 1024;
+
     /// <summary>False where reads do not update access times.</summary>
     internal bool NotesAccessTimes { get; init; } = true;
 

@@ -20,6 +20,8 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
 
     public InodeId Inode => id;
 
+    public FragmentList Fragments => fragments;
+
     /// <summary>It leaves so many extents that they may be worth merging.</summary>
     public bool IsScattered => fragments.Count >= ExtentRows.MergedExtentsMin;
 

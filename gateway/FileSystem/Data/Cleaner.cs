@@ -15,6 +15,7 @@ internal sealed class Cleaner(IVolumeStore store, Settler settler, FileTreeOptio
     /// <summary>Each attempt reads all extents of a file.</summary>
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(30);
 
+    private readonly WasteSearch _search = new(store, options.SearchedExtentsMax);
     private ulong _next;
     private long? _failedAt;
 
@@ -22,6 +23,7 @@ internal sealed class Cleaner(IVolumeStore store, Settler settler, FileTreeOptio
     {
         if (_failedAt is { } failed && clock.GetElapsedTime(failed) < PauseAfterFailure) return;
 
+        await _search.RunRoundAsync(cancellation);
         for (var left = FilesPerRoundMax; left > 0 && TakeNext() is var (file, cutBytes); left--)
         {
             // The merge empties the same slices.

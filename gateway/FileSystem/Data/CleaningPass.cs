@@ -20,6 +20,9 @@ internal sealed class CleaningPass(IVolumeStore store, InodeId file, int slicesM
         await CleanAsync(parts: 1, part: 0)
         && await store.ExecuteAsync(new CleanedMutation(file.Number, cutBytes), cancellation) == StoreOutcome.Ok;
 
+    /// <summary>An extent with half of its slice is left out. It then counts like one of another file, and its slice stays.</summary>
+    public static bool MayMove(Extent extent) => !extent.IsInline && 2 * extent.Length < extent.Slice.Length;
+
     private static List<RelocatedRun> ToRuns(List<Extent> extents)
     {
         var (runs, offset) = (new List<RelocatedRun>(), 0);
@@ -76,9 +79,8 @@ internal sealed class CleaningPass(IVolumeStore store, InodeId file, int slicesM
         ];
     }
 
-    // An extent with half of its slice is left out. It then counts like one of another file, and its slice stays.
-    private IEnumerable<Extent> ReadCandidates() => Relocation.ReadPages(store, file.Number, cancellation).SelectMany(page => page)
-        .Where(extent => !extent.IsInline && 2 * extent.Length < extent.Slice.Length);
+    private IEnumerable<Extent> ReadCandidates() => FileRegions.Whole.ReadPages(store, file.Number, cancellation).SelectMany(page => page)
+        .Where(MayMove);
 
     private async Task<bool> MoveAsync(List<Extent> extents, HashSet<SliceId> thin)
     {

@@ -21,7 +21,7 @@ internal sealed class ContentChanges(IVolumeStore store, Settler settler)
         {
             var outcome = await store.ExecuteAsync(attach);
             if (outcome != StoreOutcome.Ok) return StoreStatus.Of(outcome);
-            if (attach.Done && attach.Status == FileStatus.Ok && attach.IsScattered) settler.Suggest(attach.Inode);
+            if (attach.Done && attach.Status == FileStatus.Ok) settler.Note(attach);
             if (attach.Done) return attach.Status;
             if (!attach.MustReclaim) continue;
 

@@ -41,7 +41,8 @@ internal sealed class InlineSweep(
             _next = number + 1;
             if (!InodeRows.TryGet(rows, number, out var inode)) continue;
             _sweptBytes += (long)inode.InlineBytes;
-            var file = new DueFile(new InodeId(number, inode.Generation), (int)Math.Min(inode.Used, SliceLimits.BytesMax), Merges: true);
+            var passBytes = (int)Math.Min(inode.Used, SliceLimits.BytesMax);
+            var file = new DueFile(new InodeId(number, inode.Generation), passBytes, Merges: true, (long)inode.InlineBytes);
             if (IsQuiet(number, inode, now)) due.Add(file);
             else if (HasMuch(inode))
                 due.Add(file with { Merges = Churn.FindMergeBytes(rows, number, inode) >= Churn.MergeBytesMax(inode) });
@@ -69,4 +70,4 @@ internal sealed class InlineSweep(
 /// <param name="Inode">The file to settle.</param>
 /// <param name="PassBytes">The most that one pass holds in memory.</param>
 /// <param name="Merges">True to merge small extents too. Otherwise only inline data moves.</param>
-internal readonly record struct DueFile(InodeId Inode, int PassBytes, bool Merges);
+internal readonly record struct DueFile(InodeId Inode, int PassBytes, bool Merges, long InlineBytes = 0);

@@ -1,5 +1,4 @@
 using Gateway.FileSystem.Changes;
-using Gateway.FileSystem.Tables;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 
@@ -17,20 +16,6 @@ internal sealed class Relocation(IVolumeStore store, InodeId inode, IReadOnlyLis
 
     /// <summary>The slice that could not be read.</summary>
     public SliceId? Unreadable { get; private set; }
-
-    /// <summary>The extents of a file in pages, each from its own short snapshot.</summary>
-    public static IEnumerable<List<Extent>> ReadPages(IVolumeStore store, ulong number, CancellationToken cancellation)
-    {
-        for (long from = 0; ;)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            var page = new List<Extent>();
-            using (var rows = store.OpenSnapshot()) ExtentRows.Collect(rows, number, from, long.MaxValue, ExtentsMax, page);
-            yield return page;
-            if (page.Count < ExtentsMax) yield break;
-            from = page[^1].End;
-        }
-    }
 
     /// <param name="buffer">Has the inline bytes in their places already.</param>
     public async Task<StoreOutcome> RunAsync(byte[] buffer, CancellationToken cancellation)

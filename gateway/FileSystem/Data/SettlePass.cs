@@ -25,7 +25,7 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, byt
     private const int MergedMeanBytesMax = 64 << 10;
 
     /// <summary>What the small writes to a file have earned.</summary>
-    public static MergeBudget FindBudget(IVolumeStore store, InodeId id, CancellationToken cancellation)
+    public static MergeBudget FindBudget(IVolumeStore store, InodeId id, FileRegions ranges, CancellationToken cancellation)
     {
         long bytes;
         using (var rows = store.OpenSnapshot())
@@ -37,7 +37,7 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, byt
         }
 
         var budget = new MergeBudget(bytes);
-        foreach (var page in Relocation.ReadPages(store, id.Number, cancellation))
+        foreach (var page in ranges.ReadPages(store, id.Number, cancellation))
         {
             for (int at = 0, count; at < page.Count; at += Math.Max(1, count))
             {
@@ -52,11 +52,10 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, byt
     /// <summary>Chooses runs from an offset on, copying inline bytes while the snapshot is open.</summary>
     /// <param name="budget">For merging small extents of slices. Without it, only inline data moves.</param>
     /// <param name="buffers">The caller returns the buffer to it.</param>
-    public static SettlePass Plan(IVolumeStore store, InodeId inode, long from, MergeBudget? budget, BufferPool buffers)
+    public static SettlePass Plan(IVolumeStore store, InodeId inode, FileRegions ranges, long from, MergeBudget? budget, BufferPool buffers)
     {
         using var rows = store.OpenSnapshot();
-        var extents = new List<Extent>();
-        if (InodeRows.TryGet(rows, inode, out _)) ExtentRows.Collect(rows, inode.Number, from, long.MaxValue, ExtentsMax, extents);
+        var extents = InodeRows.TryGet(rows, inode, out _) ? ranges.ReadPage(rows, inode.Number, from) : [];
         var (runs, next) = Choose(extents, budget);
         var (buffer, filled) = (buffers.Rent(runs.Sum(run => run.Bytes)), 0);
         foreach (var extent in runs.SelectMany(run => run.Extents))

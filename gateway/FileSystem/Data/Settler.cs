@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Gateway.FileSystem.Buffers;
+using Gateway.FileSystem.Changes;
 using Gateway.Replication;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
@@ -20,6 +21,7 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
 
     private readonly ConcurrentDictionary<InodeId, long> _suggested = new();
     private readonly ConcurrentDictionary<InodeId, bool> _merging = new();
+    private readonly WrittenZones _zones = new();
     private readonly InlineSweep _sweep = new(store, options, clock, dirty);
 
     // As much as one slice is kept for the next round. The other buffers of a busy round are dropped.
@@ -34,7 +36,8 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
         foreach (var (inode, since) in _suggested)
         {
             if (clock.GetElapsedTime(since) < options.SettleIdle || dirty.IsBuffered(inode.Number)) continue;
-            if (_suggested.TryRemove(inode, out _)) due.Add(new DueFile(inode, SliceLimits.BytesMax, Merges: true));
+            if (_suggested.TryRemove(inode, out _) && !due.Exists(file => file.Inode == inode && file.Merges))
+                due.Add(new DueFile(inode, SliceLimits.BytesMax, Merges: true));
         }
 
         for (var at = 0; at < due.Count && !cancellation.IsCancellationRequested;)
@@ -47,11 +50,13 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
     }
 
     /// <summary>
-    /// Notes a file that has received many small extents, which are merged once it is idle. A restart forgets this, which only costs speed.
+    /// Notes a write. Many small extents are merged once their file is idle. A restart forgets this, which only costs speed.
     /// </summary>
-    public void Suggest(InodeId inode)
+    public void Note(AttachMutation write)
     {
-        if (_suggested.Count < SuggestedMax) _suggested[inode] = clock.GetTimestamp();
+        if (write.IsScattered && _suggested.Count < SuggestedMax) _suggested[write.Inode] = clock.GetTimestamp();
+        if ((write.IsScattered || write.Slice is null) && write.File.After is { Size: > WrittenZones.ZoneBytes })
+            _zones.Note(write.Inode, write.Fragments, write.Inline.Length);
     }
 
     public bool IsMerging(InodeId inode) => _merging.ContainsKey(inode);
@@ -62,10 +67,11 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
 
         try
         {
-            var budget = file.Merges ? SettlePass.FindBudget(store, file.Inode, cancellation) : null;
+            var ranges = _zones.Take(file);
+            var budget = file.Merges ? SettlePass.FindBudget(store, file.Inode, ranges, cancellation) : null;
             for (long from = 0; !cancellation.IsCancellationRequested;)
             {
-                (var runs, var buffer, from) = SettlePass.Plan(store, file.Inode, from, budget, _buffers);
+                (var runs, var buffer, from) = SettlePass.Plan(store, file.Inode, ranges, from, budget, _buffers);
                 var isDone = runs.Count == 0
                     || await new Relocation(store, file.Inode, runs).RunAsync(buffer, cancellation) == StoreOutcome.Ok;
                 _buffers.Return(buffer);

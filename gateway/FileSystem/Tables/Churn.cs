@@ -60,8 +60,10 @@ internal readonly record struct Churn(long CutBytes, long MergeBytes)
         BinaryPrimitives.WriteInt64LittleEndian(row[1..], sum.CutBytes);
         BinaryPrimitives.WriteInt64LittleEndian(row[9..], sum.MergeBytes);
         Set(rows, RowKeys.ChurnPrefix, number, sum == default ? [] : row);
-        Set(rows, RowKeys.CleaningPrefix, number, sum.CutBytes >= Math.Max(DueBytesMin, inode.Used / DueDivisor) ? [Version] : []);
+        Set(rows, RowKeys.CleaningPrefix, number, sum.CutBytes >= DueBytesOf(inode) ? [Version] : []);
     }
+
+    public static void MakeDue(MutationContext rows, ulong number, in Inode inode) => Add(rows, number, inode, DueBytesOf(inode));
 
     public static void Forget(MutationContext rows, ulong number)
     {
@@ -70,6 +72,8 @@ internal readonly record struct Churn(long CutBytes, long MergeBytes)
         Set(rows, RowKeys.ChurnPrefix, number, []);
         Set(rows, RowKeys.CleaningPrefix, number, []);
     }
+
+    private static long DueBytesOf(in Inode inode) => Math.Max(DueBytesMin, inode.Used / DueDivisor);
 
     // An empty value deletes the row. What does not change stays out of the journal.
     private static void Set(MutationContext rows, byte prefix, ulong number, ReadOnlySpan<byte> value)

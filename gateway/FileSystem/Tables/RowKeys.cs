@@ -93,6 +93,9 @@ internal static class RowKeys
     /// <summary>State number of NSM.</summary>
     public static ReadOnlySpan<byte> MonitorState => "#nsm"u8;
 
+    /// <summary>How far the extents were searched for the waste of earlier versions.</summary>
+    public static ReadOnlySpan<byte> WasteSearch => "#waste"u8;
+
     public static ReadOnlySpan<byte> One(Span<byte> buffer, byte prefix, ulong number)
     {
         buffer[0] = prefix;

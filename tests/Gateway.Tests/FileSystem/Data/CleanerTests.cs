@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
@@ -17,7 +18,7 @@ public sealed class CleanerTests : HistoryFixture
     private byte[] _content = [];
     private long _written;
 
-    protected override FileTreeOptions Options => base.Options with { CleanedSlicesMax = 16, SettleBytes = MiB };
+    protected override FileTreeOptions Options => base.Options with { CleanedSlicesMax = 16, SettleBytes = MiB, SearchedExtentsMax = 2 };
 
     [Category("Slow")]
     [TestCase(16 * Block, WriteStability.Unstable, false, false)]
@@ -167,6 +168,49 @@ public sealed class CleanerTests : HistoryFixture
 
         using var rows = Store.OpenSnapshot();
         Assert.That((Churn.Find(rows, _file.Number), Churn.FindDue(rows, 0)), Is.Default);
+    }
+
+    [Test]
+    public async Task WasteThatWasNeverCountedIsFoundOnceDespiteRestarts()
+    {
+        await MakeAsync(20 * MiB);
+        await PunchUncountedAsync(16 * MiB);
+        for (var start = 0; start < 3; start++)
+        {
+            Assert.That(UsedBytes(), Is.EqualTo(20 * MiB));
+            await ReopenAsync();
+            await RunRoundAsync();
+        }
+
+        await PunchUncountedAsync(0);
+        await ReopenAsync();
+        await RunRoundAsync();
+        Assert.That(UsedBytes(), Is.EqualTo(17 * MiB));
+        await CheckAsync(_file);
+    }
+
+    // Small neighbours would be merged by a pass that read them.
+    [Test]
+    public async Task OnlyTheWrittenZonesOfALargeFileAreSettledAndAfterARestartAll([Values] bool restarts)
+    {
+        (_file, _content) = (await CreateAsync(Tree.Root, "f"), new byte[80 * MiB]);
+        for (var at = 0; at < 8; at++) await OverwriteAsync(40 * MiB + at * 9 * Block, 9 * Block);
+        foreach (var offset in (int[])[0, 79 * MiB])
+        {
+            for (var at = 0; at < 6; at++) await OverwriteAsync(offset + at * 16 * Block, 8 * Block);
+        }
+
+        if (restarts) await ReopenAsync();
+        await RunRoundAsync();
+
+        Assert.That(ExtentsIn(0, long.MaxValue).Where(extent => extent.IsInline), Is.Empty);
+        Assert.That(ExtentsIn(40 * MiB, 41 * MiB), Has.Count.EqualTo(restarts ? 1 : 8));
+    }
+
+    private async Task PunchUncountedAsync(int offset)
+    {
+        await PunchAsync(offset, 3 * MiB);
+        await Store.ExecuteAsync(new CleanedMutation(_file.Number, 3 * MiB));
     }
 
     private async Task MakeAsync(int bytes)

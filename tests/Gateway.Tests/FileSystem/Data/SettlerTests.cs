@@ -141,7 +141,7 @@ public sealed class SettlerTests : TreeFixture
         var content = new byte[8 * Block];
         var file = await CreateAsync(Tree.Root, "f");
         await OverwriteAsync(file, content, Enumerable.Range(0, 8));
-        var pass = SettlePass.Plan(Store, file, 0, budget: null, new Replication.BufferPool(4 << 20, 0));
+        var pass = SettlePass.Plan(Store, file, FileRegions.Whole, 0, budget: null, new Replication.BufferPool(4 << 20, 0));
         Assert.That(pass.Runs, Has.Count.EqualTo(1));
 
         // One block is written again, and another one is overwritten in part.
