@@ -14,10 +14,10 @@ namespace Gateway.Replication.Owner.Spreading;
 /// <remarks>Any thread.</remarks>
 internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, HealPace pace) : IDisposable
 {
-    /// <summary>Of all trays together. Each takes the memory of a slice and its pieces.</summary>
-    private const int SlicesAtOnce = 4;
+    /// <summary>Of all trays together. A group is one large slice or many small ones, and takes their memory and their pieces'.</summary>
+    private const int GroupsAtOnce = 4;
 
-    private readonly SemaphoreSlim _slots = new(SlicesAtOnce);
+    private readonly SemaphoreSlim _slots = new(GroupsAtOnce);
     private long _movedBytes;
 
     /// <summary>Content that was read and stored again.</summary>
@@ -29,12 +29,16 @@ internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, He
     /// <inheritdoc cref="ITraySite.FillAsync"/>
     public async Task RunAsync(IReadOnlyList<(SliceRef Slice, ImmutableArray<Shard> Shards)> missing, CancellationToken cancellation)
     {
+        // Small slices are written together, so that they share a flush.
+        var together = (pace.IsLimited ? CopyWindow.SlicesMin : CopyWindow.SlicesMax) / GroupsAtOnce;
+        var groups = missing.GroupBy(one => one.Slice.Length < CopyWindow.SmallBytes, one => new Part(one.Slice, one.Shards))
+            .SelectMany(alike => alike.Chunk(alike.Key ? together : 1)).ToList();
         var (next, hasFailed) = (-1, false);
-        await Task.WhenAll(Enumerable.Range(0, SlicesAtOnce).Select(async _ =>
+        await Task.WhenAll(Enumerable.Range(0, GroupsAtOnce).Select(async _ =>
         {
-            while (!Volatile.Read(ref hasFailed) && Interlocked.Increment(ref next) is var at && at < missing.Count)
+            while (!Volatile.Read(ref hasFailed) && Interlocked.Increment(ref next) is var at && at < groups.Count)
             {
-                if (await CopyInTurnAsync(missing[at].Slice, missing[at].Shards, cancellation) is not { } problem) continue;
+                if (await CopyInTurnAsync(groups[at], cancellation) is not { } problem) continue;
 
                 Problem = problem;
                 Volatile.Write(ref hasFailed, true);
@@ -44,17 +48,18 @@ internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, He
 
     public void Dispose() => _slots.Dispose();
 
-    private async Task<string?> CopyInTurnAsync(SliceRef slice, ImmutableArray<Shard> shards, CancellationToken cancellation)
+    private async Task<string?> CopyInTurnAsync(Part[] group, CancellationToken cancellation)
     {
         await _slots.WaitAsync(cancellation);
         try
         {
-            if (!NeededSlices.Contains(recovered, slice.Id)) return null;
-
-            var began = await pace.BeginAsync(slice.Length, cancellation);
-            var problem = await CopyAsync(slice, shards, cancellation);
+            var needed = Array.FindAll(group, IsNeeded);
+            var began = await pace.BeginAsync(needed.Sum(one => one.Slice.Length), cancellation);
+            var fetched = await Task.WhenAll(
+                needed.Select(async one => await recovered.Slices.Fetch.FetchAsync(one.Slice, 0, one.Slice.Length, null, cancellation)));
+            var problems = await Task.WhenAll(needed.Zip(fetched, (one, read) => StoreAsync(one, read, cancellation)));
             await pace.RestAsync(began, cancellation);
-            return problem is not null && NeededSlices.Contains(recovered, slice.Id) ? problem : null;
+            return problems.Where((problem, at) => problem is not null && IsNeeded(needed[at])).FirstOrDefault();
         }
         finally
         {
@@ -62,9 +67,11 @@ internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, He
         }
     }
 
-    private async Task<string?> CopyAsync(SliceRef slice, ImmutableArray<Shard> shards, CancellationToken cancellation)
+    private bool IsNeeded(Part part) => NeededSlices.Contains(recovered, part.Slice.Id);
+
+    private async Task<string?> StoreAsync(Part part, (StoreOutcome Outcome, CachedRun? Content) read, CancellationToken cancellation)
     {
-        var (outcome, content) = await recovered.Slices.Fetch.FetchAsync(slice, 0, slice.Length, null, cancellation);
+        var ((slice, shards), (outcome, content)) = (part, read);
         if (content is null)
         {
             return outcome == StoreOutcome.Damaged
@@ -93,4 +100,6 @@ internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, He
         recovered.Slices.Survey.NoteFull(peer!);
         return $"{shard.Node} is full";
     }
+
+    private readonly record struct Part(SliceRef Slice, ImmutableArray<Shard> Shards);
 }

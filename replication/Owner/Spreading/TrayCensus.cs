@@ -16,6 +16,8 @@ internal sealed class TrayCensus(NodeMap map, TrayPlan plan, Predicate<string> i
     /// <summary>The least urgent comes out first.</summary>
     private readonly PriorityQueue<DueTray, (int Reason, double Rank)> _due = new();
 
+    public int Trays { get; private set; }
+
     public long CopiedBytes { get; private set; }
 
     public long CodedBytes { get; private set; }
@@ -45,6 +47,7 @@ internal sealed class TrayCensus(NodeMap map, TrayPlan plan, Predicate<string> i
     public MoveReason? Add(Tray tray, long bytes, bool isCold, bool mayMove)
     {
         foreach (var node in tray.AllShards.Select(shard => shard.Node).Distinct()) _trays[node] = TraysOn(node) + 1;
+        Trays++;
         var reason = plan.FindReason(tray, isCold);
         if (bytes == 0)
         {

@@ -13,6 +13,15 @@ internal sealed class TrayCount(RecoveredVolume recovered, TraySizes sizes, Tray
 
     private OpenTrays Trays => recovered.Slices.Trays;
 
+    /// <summary>Reads the sizes of the trays of earlier epochs. The first count would do that under one snapshot, and to its end.</summary>
+    public async Task MeasureEarlierAsync(CancellationToken cancellation)
+    {
+        List<TrayId> trays;
+        using (var rows = recovered.Store.OpenSnapshot()) trays = [.. TrayRows.ReadAll(rows).Select(tray => tray.Id)];
+        foreach (var tray in trays.TakeWhile(tray => tray.Epoch < recovered.Identity.Epoch))
+            await Task.Run(() => sizes.Of(tray, isClosed: true), cancellation);
+    }
+
     /// <returns>The trays that may get slices, and the result of <see cref="TrayAdoption.Count"/>.</returns>
     public (List<Tray> Open, List<Tray> Adopted, bool IsBlocked) Run(VolumeLayout layout, TrayCensus census, Predicate<TrayId> isBusy)
     {

@@ -21,7 +21,9 @@ internal sealed class TrayRound
     private readonly TrayCount _count;
     private readonly TrayMoves _moves;
     private readonly LayoutProgress _progress;
+    private readonly CountValidity _validity;
     private readonly Random _random;
+    private (TrayCensus Census, bool IsStuck)? _last;
 
     public TrayRound(VolumeSite volume, RecoveredVolume recovered, ShardFill fill, NodeAdmission admission, NodeUpkeep nodes, Action wake)
     {
@@ -33,6 +35,7 @@ internal sealed class TrayRound
         _count = new TrayCount(recovered, sizes, _adoption, volume.Time);
         _moves = new TrayMoves(site, wake, volume.Time);
         _progress = new LayoutProgress(volume.Time);
+        _validity = new CountValidity(volume.Time);
         _random = new Random(recovered.Identity.GetHashCode());
     }
 
@@ -43,15 +46,25 @@ internal sealed class TrayRound
     public async Task<TimeSpan> RunAsync(VolumeRecord record, CancellationToken cancellation)
     {
         await _admission.RunAsync(record, cancellation);
+        if (_last is null) await _count.MeasureEarlierAsync(cancellation);
         await _moves.CollectAsync();
 
         var began = _volume.Time.GetTimestamp();
         var map = _recovered.Slices.Survey.Read(record.Layout!);
+        var basis = FindBasis(record, map);
+        if (_last is var (last, isStuck) && _validity.Holds(basis))
+        {
+            Publish(record, map, last, isStuck);
+            await _nodes.StepAsync(record, map, isEmpty: _ => false, cancellation);
+            return TimeSpan.Zero;
+        }
+
         var era = (uint)Math.Min(record.ConfigGeneration / RecoveryEra.Step * NumbersPerEra, Shard.NumberMax);
         var plan = new TrayPlan(map, record.Layout!.Protection, era, _random) { Classes = record.Layout.Classes };
         var census = new TrayCensus(map, plan, node => IsWhole(map, node));
         var (open, adopted, isBlocked) = _count.Run(record.Layout, census, _moves.IsBusy);
         Publish(record, map, census, isStuck: _moves.Start(census.Due, plan, cancellation));
+        _validity.NoteCount(basis, census.Trays, isBusy: _moves.Running.Any() || adopted.Count != 0 || isBlocked);
         var worked = _volume.Time.GetElapsedTime(began);
 
         await _adoption.AdoptAsync(adopted, isBlocked, cancellation);
@@ -65,11 +78,19 @@ internal sealed class TrayRound
     /// <inheritdoc cref="TrayMoves.EndAsync"/>
     public Task EndAsync() => _moves.EndAsync();
 
+    private CountBasis FindBasis(VolumeRecord record, NodeMap map)
+    {
+        var (open, next) = _recovered.Slices.Trays.List();
+        var nodes = map.Nodes.Select(node => (node.Presence, node.Disk, IsWhole(map, node.Name)));
+        return new CountBasis(record.ConfigGeneration, [.. nodes], [.. open.Select(tray => tray.Id), next]);
+    }
+
     private bool IsWhole(NodeMap map, string node) =>
         map[node].Answers && _volume.Peers.Find(node) is { } peer && _recovered.Owed.CountOf(peer) == 0;
 
     private void Publish(VolumeRecord record, NodeMap map, TrayCensus census, bool isStuck)
     {
+        _last = (census, isStuck);
         var content = census.CopiedBytes + census.CodedBytes;
         _recovered.Slices.Survey.DiskPerByte = content == 0 ? 0 : (double)census.DiskBytes / content;
 

@@ -10,8 +10,11 @@ namespace Gateway.Replication.Owner.Upkeep;
 internal sealed class CopyWindow
 {
     public const int SlicesMax = 256;
+    public const int SlicesMin = 32;
 
-    private const int SlicesMin = 32;
+    /// <summary>Shorter slices are written together.</summary>
+    public const int SmallBytes = 64 << 10;
+
     private const int BytesMin = SliceLimits.BytesMax;
     private const int BytesMax = 32 << 20;
 

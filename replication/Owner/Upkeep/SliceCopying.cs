@@ -12,8 +12,6 @@ internal sealed class SliceCopying(
     VolumeEpoch volume, VolumePeers peers, IVolumeStore store, SliceFetch fetch, WrittenSlices writtenSlices,
     OwedSlices owed, HealPace pace, TimeProvider time)
 {
-    private const int SmallBytes = 64 << 10;
-
     private long _slices;
     private long _bytes;
     private int _nodes;
@@ -58,7 +56,7 @@ internal sealed class SliceCopying(
 
     // Small slices wait for each other, so that they share a flush. A large one is written while the next is read.
     private static IEnumerable<IEnumerable<OwedSlice>> GroupSmall(List<OwedSlice> slices) =>
-        slices.GroupBy(one => one.Slice.Length < SmallBytes ? default : one.Slice.Id);
+        slices.GroupBy(one => one.Slice.Length < CopyWindow.SmallBytes ? default : one.Slice.Id);
 
     private async Task CopyTogetherAsync(NodePeer peer, IEnumerable<OwedSlice> slices, CancellationToken cancellation)
     {
