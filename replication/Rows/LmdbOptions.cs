@@ -8,11 +8,14 @@ public sealed record LmdbOptions
     /// <summary>Address space reserved at first; doubled when it is used up. 0 for 1 TiB, or as much as the machine allows.</summary>
     public long MapBytes { get; init; }
 
-    /// <summary>The memory of each of the two write buffers. The last transaction in a buffer may exceed it.</summary>
-    public long BufferBytes { get; init; } = 32 << 20;
+    /// <summary>The memory of both write buffers together. The last transaction may exceed it.</summary>
+    public long BufferBytes { get; init; } = 64 << 20;
 
-    /// <summary>The changed rows of each write buffer. If they are scattered, its flush needs a page of memory for each.</summary>
-    public int BufferRows { get; init; } = 1 << 15;
+    /// <summary>The changed rows in them. If they are scattered, a flush needs a page of memory for each.</summary>
+    public int BufferRows { get; init; } = 40 << 10;
+
+    /// <summary>The changes in them, which a start replays after a crash.</summary>
+    public long ReplayedBytes { get; init; } = 64 << 20;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

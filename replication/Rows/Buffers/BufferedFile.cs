@@ -10,13 +10,19 @@ namespace Gateway.Replication.Rows.Buffers;
 /// <remarks>One writer at a time calls <see cref="Begin"/> and <see cref="End"/>. Any thread may call the rest.</remarks>
 internal sealed class BufferedFile : IDisposable
 {
-    /// <summary>A flush begins when the buffer is so full. The rest is for the time that the flush before it may still need.</summary>
-    private const double DueFill = 0.75;
+    /// <summary>A flush begins when a buffer has this part of the limits. The rest is for the changes during the flush.</summary>
+    private const double DueFill = 0.7;
+
+    /// <summary>From this part on, a pause in the changes is used, so that the next burst meets no flush.</summary>
+    private const double EarlyFill = 0.1;
+
+    private const double ThrottledFill = 0.9;
 
     /// <summary>Clients wait for a flush only when both buffers fill, so it gives way on a busy processor.</summary>
     private const int Niceness = 10;
 
     private static readonly TimeSpan FlushPeriod = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>A slow disk delays many changes by this, instead of one for so long that the gateway seems to hang.</summary>
     private static readonly TimeSpan Throttle = TimeSpan.FromMilliseconds(250);
@@ -34,6 +40,8 @@ internal sealed class BufferedFile : IDisposable
 
     /// <summary>Why the older buffer could not be written. It is tried again when this is reset.</summary>
     private Exception? _failure;
+    private BufferVersion? _seen;
+    private long _begunAt;
     private bool _isDue;
     private bool _isWriting;
     private bool _isClosed;
@@ -41,7 +49,7 @@ internal sealed class BufferedFile : IDisposable
     public BufferedFile(LmdbEnvironment environment, RunFiles runs, LmdbOptions options)
     {
         (Environment, _runs, _options) = (environment, runs, options);
-        _timer = options.Time.CreateTimer(_ => FlushAsync(), null, FlushPeriod, FlushPeriod);
+        _timer = options.Time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _thread = new Thread(Run) { IsBackground = true, Name = "rows" };
         _thread.Start();
     }
@@ -53,8 +61,7 @@ internal sealed class BufferedFile : IDisposable
 
     public bool IsDiskFull => _failure is DiskException { Fault: DiskFault.Full };
 
-    private double Fill =>
-        _newer?.Buffer is { } buffer ? Math.Max((double)buffer.Bytes / _options.BufferBytes, (double)buffer.Rows / _options.BufferRows) : 0;
+    private double Fill => FillOf(_newer) + FillOf(_older);
 
     /// <summary>Null when it is closed.</summary>
     public LmdbSnapshot? TryOpenSnapshot()
@@ -71,7 +78,7 @@ internal sealed class BufferedFile : IDisposable
         {
             if (HasFailed) throw _failure!;
             if (Fill >= 1) WaitUntil(static file => file.Fill < 1);
-            else if (Fill >= DueFill && _failure is null) Monitor.Wait(_gate, Throttle);
+            else if (Fill >= ThrottledFill && _failure is null) Monitor.Wait(_gate, Throttle);
 
             var below = TryOpen(newer: null) ?? throw new ObjectDisposedException(nameof(BufferedFile));
             _isWriting = true;
@@ -84,9 +91,11 @@ internal sealed class BufferedFile : IDisposable
     {
         lock (_gate)
         {
+            if (_newer is null && _older is null) _timer.Change(Pause, Pause);
+            if (_newer is null) _begunAt = _options.Time.GetTimestamp();
             if (meta is null) _buffer!.Rewind();
             else _newer = _buffer!.Publish(meta.Value);
-            (_isWriting, _isDue) = (false, _isDue || Fill >= DueFill);
+            (_isWriting, _isDue) = (false, _isDue || FillOf(_newer) >= DueFill);
             SwitchIfDue();
         }
     }
@@ -134,6 +143,24 @@ internal sealed class BufferedFile : IDisposable
     {
         outcome.SetResult(isFlushed);
         outcome = NewOutcome();
+    }
+
+    private double FillOf(BufferVersion? version) => version?.Buffer is not { } buffer ? 0 : Math.Max(
+        (double)buffer.ChangedBytes / _options.ReplayedBytes,
+        Math.Max((double)buffer.Bytes / _options.BufferBytes, (double)buffer.Rows / _options.BufferRows));
+
+    // Once a second, while anything is not flushed.
+    private void Look()
+    {
+        lock (_gate)
+        {
+            if (_isClosed) return;
+            if (_newer is null && _older is null) _timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            (var isPause, _seen) = (_seen == _newer && _older is null && Fill >= EarlyFill, _newer);
+            if (!isPause && _options.Time.GetElapsedTime(_begunAt) < FlushPeriod) return;
+            _begunAt = _options.Time.GetTimestamp();
+            Request();
+        }
     }
 
     // Under the lock, the file has nothing of the newer buffer. It may have the older one already, which gives the same rows.

@@ -32,6 +32,9 @@ internal sealed class RowBuffer
     /// <summary>About the number of different rows that were changed. Each may cost the flush a page.</summary>
     public int Rows { get; private set; }
 
+    /// <summary>The keys and values of all changes, which a start after a crash would replay.</summary>
+    public long ChangedBytes { get; private set; }
+
     /// <inheritdoc cref="Find"/>
     public bool? FindStaged(int table, ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value) => Find(_staged[table], key, out value);
 
@@ -51,14 +54,14 @@ internal sealed class RowBuffer
 
     public void Put(int table, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        Note(table, key);
+        Note(table, key, value.Length);
         _staged[table].Puts = Trees.Put(_staged[table].Puts, key, value);
     }
 
     /// <param name="below">Walks the rows below this buffer.</param>
     public void Delete(int table, ReadOnlySpan<byte> key, IRowCursor below)
     {
-        Note(table, key);
+        Note(table, key, valueBytes: 0);
         ref var changes = ref _staged[table];
         changes.Puts = Trees.Remove(changes.Puts, key);
         if (changes.IsCleared || IsInGap(changes, key) || !below.Seek(key) || !below.Key.SequenceEqual(key)) return;
@@ -93,10 +96,11 @@ internal sealed class RowBuffer
     private bool IsInGap(TableChanges table, ReadOnlySpan<byte> key) =>
         Trees.Seek(table.Gaps, key, greater: true) is > 0 and var gap && Trees.ValueOf(gap).SequenceCompareTo(key) <= 0;
 
-    private void Note(int table, ReadOnlySpan<byte> key)
+    private void Note(int table, ReadOnlySpan<byte> key, int valueBytes)
     {
         ref var bits = ref FilterByteOf(key, out var bit);
         if ((bits & bit) == 0 && table == LmdbEnvironment.RowsTable) Rows++;
+        if (table == LmdbEnvironment.RowsTable) ChangedBytes += key.Length + valueBytes;
         bits |= bit;
     }
 

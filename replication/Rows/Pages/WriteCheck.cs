@@ -6,13 +6,16 @@ namespace Gateway.Replication.Rows.Pages;
 internal sealed class WriteCheck(LmdbTree tree)
 {
     private readonly HashSet<uint> _done = [];
+    private LmdbPage _leaf;
 
+    /// <summary>The keys must ascend.</summary>
     public void BeforePut(ReadOnlySpan<byte> key)
     {
-        if (tree.Depth == 0) return;
+        if (tree.Depth == 0 || (_leaf.Count > 0 && key.SequenceCompareTo(_leaf.KeyAt(_leaf.Count - 1)) <= 0)) return;
         var path = new LmdbPath(tree);
         path.Descend(key);
         path.CheckPages(_done);
+        _leaf = path.Leaf;
     }
 
     /// <summary>A page that becomes thin takes rows from a neighbour, so those are checked too.</summary>

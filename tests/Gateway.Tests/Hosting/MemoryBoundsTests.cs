@@ -75,7 +75,7 @@ public sealed class MemoryBoundsTests
             ("their buffers kept for reuse", PayloadBuffers.RetainedBytesMax),
             ("recent journal entries", owner.RingBytesMax),
             ("committed entries not applied yet", volume.Store.ReplayBytesMax),
-            ("changed rows that are not in `gateway/rows` yet", 2 * new LmdbOptions().BufferBytes),
+            ("changed rows that are not in `gateway/rows` yet", new LmdbOptions().BufferBytes),
         ];
     }
 

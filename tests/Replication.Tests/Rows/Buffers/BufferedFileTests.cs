@@ -59,9 +59,25 @@ public sealed class BufferedFileTests : IDisposable
     }
 
     [Test]
-    public void A_crash_loses_at_most_two_buffers([Values] bool isByBytes)
+    public async Task Many_changes_reach_the_file_in_a_pause_and_not_before()
     {
-        var options = isByBytes ? new LmdbOptions { BufferBytes = 100 * 100 } : new LmdbOptions { BufferRows = 100 };
+        using var rows = await OpenWithAsync(count: 1);
+        var before = rows.UsedBytes;
+        for (var second = 0; second < 10; second++)
+        {
+            Change(rows, Enumerable.Range(0, 10_000));
+            _time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.That(rows.UsedBytes, Is.EqualTo(before));
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await TestCluster.UntilAsync(() => rows.UsedBytes > before, "the buffer is flushed");
+    }
+
+    [Test]
+    public void A_crash_loses_no_more_than_the_limits_allow([Values("memory", "rows", "changes")] string limit)
+    {
+        LmdbOptions options = limit == "memory" ? new() { BufferBytes = 200 * 100 } : limit == "rows" ? new() { BufferRows = 200 } : new() { ReplayedBytes = 200 * 100 };
         using (var rows = LmdbRowStore.Open(_directory, options))
         {
             for (var row = 0; row < 2000; row++) Change(rows, [row]);
