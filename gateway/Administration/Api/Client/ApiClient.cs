@@ -19,7 +19,11 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
     /// <inheritdoc cref="OpenAsync"/>
     public async Task<T> AskAsync<T>(FormattableString operation, object? body, CancellationToken stop)
     {
+        // In a new process, reflection takes as long as the TLS handshake, so they run side by side.
+        ApiJson.Options.MakeReadOnly();
+        var prepared = Task.Run(() => ApiJson.Options.GetTypeInfo(typeof(T)), stop);
         using var response = await OpenAsync(operation, body, stop);
+        await prepared;
         return await ReadAsync<T>(response, stop);
     }
 
