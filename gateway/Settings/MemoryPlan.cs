@@ -1,10 +1,11 @@
 using Gateway.Network.Sockets;
+using Gateway.Replication.Rows;
 
 namespace Gateway.Settings;
 
 /// <summary>
 /// How a gateway divides its memory. Every use has a limit that fits into <see cref="LeastBytes"/>. Of any memory beyond that, three
-/// quarters cache reads, and a quarter lets more clients transfer at the same time.
+/// quarters hold the indexes of its nodes and cache reads, and a quarter lets more clients transfer at the same time.
 /// </summary>
 /// <param name="Bytes">The memory of the process, without mapped files.</param>
 internal readonly record struct MemoryPlan(long Bytes)
@@ -12,22 +13,41 @@ internal readonly record struct MemoryPlan(long Bytes)
     public const long LeastBytes = 600L << 20;
 
     private const long CachedBytesMin = 64 << 20;
+    private const long AmpleBytes = 1536 << 20;
+
+    /// <summary>What the larger write buffers of a volume take more, with the pages of their flush.</summary>
+    private const long LargerBuffersBytes = 192 << 20;
+
+    /// <summary>The other limits are never all reached at once, so this much fits beside them.</summary>
+    private const long SmallIndexBytes = 32 << 20;
 
     /// <summary>An eighth of the machine's or container's memory.</summary>
     public static MemoryPlan Default { get; } = new(Math.Max(LeastBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8));
 
     private long MoreBytes => Bytes - LeastBytes;
 
+    /// <summary>Larger write buffers take a longer burst of changes before a flush competes with it.</summary>
+    public LmdbOptions ForRows() => new LmdbOptions() is var least && Bytes < AmpleBytes
+        ? least
+        : least with { BufferBytes = 2 * least.BufferBytes, BufferRows = 2 * least.BufferRows };
+
     public TransferMemory ForTransfers() =>
         new(TransferMemory.RequestBytesMin + MoreBytes / 8, TransferMemory.ReplyBytesMin + MoreBytes / 8);
 
     /// <summary>Memory of one volume for slices that were read.</summary>
     /// <param name="volumes">How many volumes the gateway has.</param>
-    public long CachedBytes(int volumes) => CachedBytesMin + MoreBytes * 3 / 4 / Math.Max(1, volumes);
+    /// <param name="indexBytes">What the indexes of the nodes take. They cannot shrink.</param>
+    public long CachedBytes(int volumes, long indexBytes = 0) =>
+        CachedBytesMin + Math.Max(0, SpareBytes(volumes, indexBytes) - (Bytes < AmpleBytes ? 0 : LargerBuffersBytes));
+
+    /// <summary>The smallest plan that covers such indexes.</summary>
+    public static MemoryPlan Covering(long indexBytes) => new(LeastBytes + Math.Max(0, indexBytes - SmallIndexBytes) * 4 / 3);
 
     public static bool TryParse(string text, out MemoryPlan plan)
     {
         plan = SizeText.TryParse(text, out var bytes) ? new MemoryPlan(bytes) : default;
         return plan.Bytes >= LeastBytes;
     }
+
+    private long SpareBytes(int volumes, long indexBytes) => (MoreBytes * 3 / 4 - indexBytes) / Math.Max(1, volumes);
 }

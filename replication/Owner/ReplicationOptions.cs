@@ -3,6 +3,7 @@ using Gateway.Replication.Links;
 using Gateway.Replication.Owner.Epochs;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Quorum;
+using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 
 namespace Gateway.Replication.Owner;
@@ -96,6 +97,9 @@ public sealed record ReplicationOptions
 
     /// <summary>Returns how much memory slices that were read may take now. Volumes of one process can share it.</summary>
     public Func<long> SliceCacheBytes { get; init; } = static () => 64 << 20;
+
+    /// <summary>Its clock is replaced by that of the volume.</summary>
+    public LmdbOptions Rows { get; init; } = new();
 
     /// <summary>A write fails if W nodes have not stored the slice in this time.</summary>
     public TimeSpan SliceWriteTimeout { get; init; } = TimeSpan.FromSeconds(10);

@@ -175,7 +175,7 @@ internal sealed class VolumeSite : IAsyncDisposable
     // A volume that was never owned has nothing to rebuild.
     private LmdbRowStore OpenRows()
     {
-        var rows = LmdbRowStore.Open(Options.RowsDirectory, new LmdbOptions { Time = Time });
+        var rows = LmdbRowStore.Open(Options.RowsDirectory, Options.Rows with { Time = Time });
         if (rows.HasFoundDamage) _damage = new RowDamage(Time.GetUtcNow(), IsKept: false);
         if (rows.Applied.Index == 0 && Record.Epoch > 0)
             Log.RebuildingAtStart(_logger, Options.Volume, rows.DiscardReason ?? "this gateway has none");

@@ -7,6 +7,8 @@ internal sealed class SliceCatalog
     /// <summary>Slices that a long listing looks at before it releases the lock.</summary>
     private const int PageSlices = 1024;
 
+    private const int SegmentMemoryBytes = 512;
+
     private readonly Lock _gate = new();
     private readonly SliceIndex _index = new();
     private readonly Dictionary<uint, SliceSegment> _segments = [];
@@ -19,6 +21,8 @@ internal sealed class SliceCatalog
     private readonly Dictionary<SliceId, SlicePlace> _superseded = [];
 
     private HashSet<SliceSegment> _changed = [];
+    private IndexMemory? _memory;
+    private long _reportedBytes;
 
     public long DamageFound { get; private set; }
 
@@ -49,12 +53,19 @@ internal sealed class SliceCatalog
         }
     }
 
+    /// <summary>Keeps its memory in this sum until it is closed. The figure is renewed whenever a segment comes or goes.</summary>
+    public void ReportTo(IndexMemory memory)
+    {
+        lock (_gate) Report(memory);
+    }
+
     public void Add(SliceSegment segment)
     {
         lock (_gate)
         {
             _segments.Add(segment.Sequence, segment);
             _sequences.Add(segment.Sequence);
+            Report(_memory);
             _changed.Add(segment);
         }
     }
@@ -208,6 +219,7 @@ internal sealed class SliceCatalog
             _segments.Remove(segment.Sequence);
             _sequences.Remove(segment.Sequence);
             _changed.Remove(segment);
+            Report(_memory);
             foreach (var (_, id, length) in records)
             {
                 if (length == 0) continue;
@@ -262,7 +274,15 @@ internal sealed class SliceCatalog
 
     public void Close()
     {
+        lock (_gate) Report(null);
         foreach (var segment in Segments) segment.EndUse();
+    }
+
+    private void Report(IndexMemory? memory)
+    {
+        var bytes = memory is null ? 0 : _index.MemoryBytes + (long)_segments.Count * SegmentMemoryBytes;
+        (memory ?? _memory)?.Add(bytes - _reportedBytes);
+        (_memory, _reportedBytes) = (memory, bytes);
     }
 
     private void Replace(SliceId id, SlicePlace old, SlicePlace place)

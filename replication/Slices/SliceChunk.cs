@@ -12,11 +12,15 @@ internal sealed class SliceChunk
 
     private const int Words = 8;
     private const int WordBits = 64;
+    private const int OwnBytes = 256;
 
     private Bitmap _used;
     private SlicePlace[] _places = [];
 
     public int Count { get; private set; }
+
+    /// <summary>Its memory, with its entries in the index.</summary>
+    public int Bytes => Count == 0 ? 0 : OwnBytes + _places.Length * Unsafe.SizeOf<SlicePlace>();
 
     /// <summary>The default value stands for no place.</summary>
     public SlicePlace this[int slot]

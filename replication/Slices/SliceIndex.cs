@@ -50,6 +50,8 @@ internal sealed class SliceIndex
     private readonly Dictionary<SliceId, SliceChunk> _chunks = [];
     private readonly SortedSet<SliceId> _order = [];
 
+    public long MemoryBytes { get; private set; }
+
     public long Live { get; private set; }
 
     public long LiveBytes { get; private set; }
@@ -70,7 +72,9 @@ internal sealed class SliceIndex
             }
 
             Count(chunk[SlotOf(id)], -1);
+            MemoryBytes -= chunk.Bytes;
             chunk[SlotOf(id)] = value;
+            MemoryBytes += chunk.Bytes;
             Count(value, 1);
             if (chunk.Count > 0) return;
 

@@ -61,6 +61,7 @@ public sealed class SliceStore : IDisposable
         var compaction = new SliceCompaction(new CompactionChoice(options, _catalog), _catalog, writer, _reader, _reclaim);
         _loop = new SliceCommitLoop(_catalog, writer, compaction, new SliceRelease(_catalog, _reclaim), _reclaim);
         _freeSpace = writer.FreeSpace;
+        _catalog.ReportTo(IndexMemory.Shared);
         _thread = new Thread(Run) { IsBackground = true, Name = "slices" };
         _reclaimThread = new Thread(_reclaim.Run) { IsBackground = true, Name = "reclaim" };
         _indexThread = new Thread(KeepIndex) { IsBackground = true, Name = "slice index" };

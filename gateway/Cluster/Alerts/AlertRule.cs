@@ -29,6 +29,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule DomainUnreachable = new(nameof(DomainUnreachable), Severity.Warning, TimeSpan.FromMinutes(5));
     public static readonly AlertRule KeysNotRotated = new(nameof(KeysNotRotated), Severity.Warning, TimeSpan.FromHours(1), true);
     public static readonly AlertRule BackgroundWorkFails = new(nameof(BackgroundWorkFails), Severity.Warning, TimeSpan.FromMinutes(5));
+    public static readonly AlertRule LittleMemory = new(nameof(LittleMemory), Severity.Notice, TimeSpan.Zero);
     public static readonly AlertRule HistoryShortened = new(nameof(HistoryShortened), Severity.Notice, TimeSpan.Zero);
     public static readonly AlertRule ClockWentBack = new(nameof(ClockWentBack), Severity.Notice, TimeSpan.Zero);
     public static readonly AlertRule OverQuota = new(nameof(OverQuota), Severity.Notice, TimeSpan.Zero);
@@ -37,7 +38,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule[] All =
     [
         NobodyServes, MachineCopied, TwoHistories, ContentUnreadable, DiskFails, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites,
-        EtcdMemberFails, Unreachable, LinkCut, Damage, RowsDamaged, LittleRoom, DirectoryMissing, Owed, ScrubOverdue,
+        EtcdMemberFails, Unreachable, LinkCut, Damage, RowsDamaged, LittleRoom, DirectoryMissing, Owed, ScrubOverdue, LittleMemory,
         AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated, CertificateEnds, AuditNotShipped, BackgroundWorkFails,
         HistoryShortened, ClockWentBack, OverQuota,
     ];

@@ -37,6 +37,17 @@ internal sealed class StatusAlerts
                 _ => "Renew it: nasgate cluster renew --out DIR",
             });
 
+    public static IEnumerable<Alert> Find(string gateway, MemoryPlan memory, long indexBytes)
+    {
+        if (MemoryPlan.Covering(indexBytes).Bytes <= memory.Bytes) yield break;
+
+        // With room to grow, in steps, so that the advice lasts.
+        var gibibytes = (MemoryPlan.Covering(indexBytes * 5 / 4).Bytes >> 30) + 1;
+        yield return AlertRule.LittleMemory.Raise(
+            gateway, $"Gateway {gateway} may use more than its --memory",
+            $"The indexes of its nodes have outgrown it. Restart it with --memory {gibibytes}G if the machine has that much.");
+    }
+
     public static bool IsUnserved(VolumeReport volume) => volume.Role == "owner" ? volume.State != "serving" : volume.Owner is null;
 
     public static Alert NotServed(VolumeReport volume) => AlertRule.NobodyServes.Raise(

@@ -3,6 +3,7 @@ using Gateway.Cluster.Reports;
 using Gateway.FileSystem.Tables;
 using Gateway.Hosting.Serving;
 using Gateway.Replication.Control;
+using Gateway.Replication.Slices;
 
 namespace Gateway.Hosting.Monitoring;
 
@@ -44,7 +45,8 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         {
             _slowAt = gateway.Time.GetTimestamp();
             var ending = StatusAlerts.Find(certificates(), gateway.AuthorityEnds);
-            _slow = [.. ending, .. FindOverQuota().Take(QuotasMax), .. FindLossesOfSnapshots()];
+            var memory = StatusAlerts.Find(gateway.Options.Name, gateway.Options.Memory, IndexMemory.Shared.Bytes);
+            _slow = [.. ending, .. memory, .. FindOverQuota().Take(QuotasMax), .. FindLossesOfSnapshots()];
             if (_probe.IsCompleted && gateway.Options.UsesEtcd) _probe = ProbeAsync();
             if (_search.IsCompleted) _search = FindMissingDirectoriesAsync(gateway.Server);
         }

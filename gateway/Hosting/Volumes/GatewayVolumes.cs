@@ -13,6 +13,7 @@ using Gateway.Replication.Nodes;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Members;
 using Gateway.Replication.Quorum;
+using Gateway.Replication.Slices;
 using Gateway.Replication.Standby;
 using Gateway.Settings;
 using Microsoft.Extensions.Logging;
@@ -296,7 +297,8 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
                 Activity = _activity,
                 SpillAfter = _options.SpillAfter,
                 RowsDirectory = _rows.Of(id),
-                SliceCacheBytes = () => _options.Memory.CachedBytes(_lifecycles.Count),
+                Rows = _options.Memory.ForRows(),
+                SliceCacheBytes = () => _options.Memory.CachedBytes(_lifecycles.Count, IndexMemory.Shared.Bytes),
             },
         };
     }

@@ -46,10 +46,21 @@ public sealed class MemoryPlanTests
 
         Assert.That(least.CachedBytes(1), Is.EqualTo(64 * Mebibyte));
         Assert.That(least.CachedBytes(5), Is.EqualTo(64 * Mebibyte));
-        Assert.That(more.CachedBytes(0), Is.EqualTo(832 * Mebibyte));
-        Assert.That(more.CachedBytes(1), Is.EqualTo(832 * Mebibyte));
-        Assert.That(more.CachedBytes(3), Is.EqualTo(320 * Mebibyte));
+        Assert.That(more.CachedBytes(0), Is.EqualTo(640 * Mebibyte));
+        Assert.That(more.CachedBytes(1), Is.EqualTo(640 * Mebibyte));
+        Assert.That(more.CachedBytes(3), Is.EqualTo(128 * Mebibyte));
+        Assert.That((least.ForRows().BufferBytes, more.ForRows().BufferBytes), Is.EqualTo((64 * Mebibyte, 128 * Mebibyte)));
         Assert.That(least.ForTransfers().ShareBytes(long.MaxValue), Is.EqualTo(TransferMemory.ReplyBytesMin));
         Assert.That(more.ForTransfers().ShareBytes(long.MaxValue), Is.EqualTo(TransferMemory.ReplyBytesMin + 128 * Mebibyte));
     }
+
+    [TestCase(368, 272)]
+    [TestCase(2000, 64)]
+    public void The_cache_leaves_room_for_the_indexes(long indexes, long cached) =>
+        Assert.That(new MemoryPlan(MemoryPlan.LeastBytes + 1024 * Mebibyte).CachedBytes(1, indexes * Mebibyte), Is.EqualTo(cached * Mebibyte));
+
+    [TestCase(20, 600)]
+    [TestCase(332, 1000)]
+    public void Large_indexes_need_more_than_the_least(long indexes, long needed) =>
+        Assert.That(MemoryPlan.Covering(indexes * Mebibyte).Bytes, Is.EqualTo(needed * Mebibyte));
 }

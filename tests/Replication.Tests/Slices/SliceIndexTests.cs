@@ -30,4 +30,15 @@ public sealed class SliceIndexTests
         Assert.That(catalog.ListRuns(default, 3000, runs), Is.False);
         Assert.That(runs, Is.EqualTo([(new SliceId(1, 0), 3000UL)]));
     }
+
+    [Test]
+    public void Its_memory_is_counted_until_it_is_closed([Values(1u, 20u)] uint stride)
+    {
+        var (catalog, memory) = (new SliceCatalog(), new IndexMemory());
+        for (var slice = 0u; slice < 10_000; slice++) catalog.Load(new SliceId(1, slice * stride), new SlicePlace(1, 4096, 1, SliceState.Live));
+        catalog.ReportTo(memory);
+        Assert.That(memory.Bytes / 10_000, stride == 1 ? Is.InRange(12, 20) : Is.InRange(20, 40));
+        catalog.Close();
+        Assert.That(memory.Bytes, Is.Zero);
+    }
 }

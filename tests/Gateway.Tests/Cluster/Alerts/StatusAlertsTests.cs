@@ -28,6 +28,13 @@ public sealed class StatusAlertsTests
     };
 
     [Test]
+    public void Indexes_that_outgrow_the_memory_are_reported_with_a_size_that_is_enough()
+    {
+        Assert.That(StatusAlerts.Find("a", new MemoryPlan(1L << 30), 400 << 20).Single().ToString(), Does.Contain("--memory 2G"));
+        Assert.That(StatusAlerts.Find("a", new MemoryPlan(2L << 30), 400 << 20), Is.Empty);
+    }
+
+    [Test]
     public void The_rules_for_prometheus_are_built_in_with_the_same_times()
     {
         var rules = File.ReadAllText(ApiFixture.InRepository("container/alerts.yml")).Split("- alert: ")[1..].Select(rule =>
