@@ -23,7 +23,7 @@ public static class Bodies
         writer.Zeros(((listEnd + 7) / 8 * 8) - listEnd);
         Context(writer, 1, new MessageWriter().U16(1).U16(32).U16(1).Zeros(32).ToArray());
         Context(writer, 2, new MessageWriter().U16(4).U16(2).U16(1).U16(4).U16(3).ToArray());
-        Context(writer, 8, new MessageWriter().U16(3).U16(2).U16(1).U16(0).ToArray(), last: true);
+        Context(writer, 8, new MessageWriter().U16(2).U16(1).U16(0).ToArray(), last: true);
         return writer.ToArray();
     }
 
