@@ -25,7 +25,7 @@ internal sealed class LmdbDamage(string directory)
     private LmdbException Note(LmdbException failure)
     {
         // At once, in case the process ends before the rows are closed.
-        LmdbMark.Remove(directory);
+        _ = LmdbMark.TryRemove(directory);
         _found.TrySetResult(failure);
         return failure;
     }

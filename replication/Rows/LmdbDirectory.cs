@@ -121,7 +121,7 @@ internal sealed class LmdbDirectory : IDisposable
     }
 
     /// <summary>The rows are set aside when they are opened next.</summary>
-    public void Distrust() => LmdbMark.Remove(_path);
+    public void Distrust() => _isMarked &= LmdbMark.TryRemove(_path);
 
     /// <summary>The rows must be closed. Unless they are distrusted, a copy of them can be trusted too from now on.</summary>
     public void Dispose()

@@ -58,6 +58,20 @@ internal static class LmdbMark
     /// </summary>
     public static void Remove(string directory) => File.Delete(Path.Join(directory, Name));
 
+    /// <summary>The same on a disk that may have failed. The next opening then fails, or meets the same fault.</summary>
+    public static bool TryRemove(string directory)
+    {
+        try
+        {
+            Remove(directory);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
     private static string OpenText(string validity, in Libc.FileStatus status) =>
         string.Create(CultureInfo.InvariantCulture, $"{validity} {status.Inode} {status.Born.Seconds}.{status.Born.Nanoseconds}");
 

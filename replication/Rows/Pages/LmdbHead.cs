@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Gateway.Replication.Disks;
 using Microsoft.Win32.SafeHandles;
 
 namespace Gateway.Replication.Rows.Pages;
@@ -13,8 +14,31 @@ internal readonly record struct LmdbHead(uint PageBytes, TableRecord Free, Table
     private const ulong MagicAndVersion = 0x1_BEEFC0DE;
     private const int IntegerKeys = 8;
 
+    public long UsedBytes => (long)(LastPage + 1) * PageBytes;
+
     /// <summary>The newer of the two. Null if they do not fit together.</summary>
+    /// <exception cref="LmdbException">The disk has failed.</exception>
     public static LmdbHead? Read(SafeFileHandle file)
+    {
+        try
+        {
+            return ReadNewer(file);
+        }
+        catch (IOException failure)
+        {
+            throw new LmdbException("read", Libc.InputOutput, failure.Message);
+        }
+    }
+
+    /// <summary>True if the file ends before its last page. LMDB would make it longer, and end the process at a page of zeros.</summary>
+    public static bool IsCutOff(string path)
+    {
+        if (!File.Exists(path)) return false;
+        using var file = File.OpenHandle(path);
+        return RandomAccess.GetLength(file) < (ReadNewer(file)?.UsedBytes ?? Pages * Environment.SystemPageSize);
+    }
+
+    private static LmdbHead? ReadNewer(SafeFileHandle file)
     {
         if (ReadAt(file, 0) is not { } even || ReadAt(file, even.PageBytes) is not { } odd || odd.PageBytes != even.PageBytes) return null;
         var (older, newer) = even.Transaction < odd.Transaction ? (even, odd) : (odd, even);
@@ -23,16 +47,6 @@ internal readonly record struct LmdbHead(uint PageBytes, TableRecord Free, Table
             ? newer
             : null;
     }
-
-    /// <summary>True if the file ends before its last page. LMDB would make it longer, and end the process at a page of zeros.</summary>
-    public static bool IsCutOff(string path)
-    {
-        if (!File.Exists(path)) return false;
-        using var file = File.OpenHandle(path);
-        return RandomAccess.GetLength(file) < (Read(file)?.UsedBytes ?? Pages * Environment.SystemPageSize);
-    }
-
-    public long UsedBytes => (long)(LastPage + 1) * PageBytes;
 
     private static LmdbHead? ReadAt(SafeFileHandle file, long offset)
     {

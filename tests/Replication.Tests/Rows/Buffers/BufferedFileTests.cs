@@ -46,6 +46,19 @@ public sealed class BufferedFileTests : IDisposable
     }
 
     [Test]
+    public async Task A_disk_that_fails_ends_the_flush_and_not_the_process()
+    {
+        using var disk = new SmallFileSystem("ext4", 64);
+        var rows = LmdbRowStore.Open(Path.Join(disk.Path, "rows"), new LmdbOptions { Time = _time });
+        Change(rows, [1]);
+        Assert.That(await rows.FlushAsync());
+        Change(rows, [2]);
+        disk.CutPower();
+        Assert.That(await rows.FlushAsync(), Is.False);
+        rows.Dispose();
+    }
+
+    [Test]
     public async Task Few_changes_reach_the_file_after_half_a_minute()
     {
         using var rows = await OpenWithAsync(count: 1);

@@ -18,7 +18,7 @@ public sealed class PageDamageTests : IDisposable
     private static readonly byte[][] Keys = [.. Enumerable.Range(0, RowsCount).Select(row => Encoding.ASCII.GetBytes($"K{row:d3}".PadRight(492)))];
 
     // In memory, because each case flushes.
-    private readonly string _directory = Directory.CreateDirectory($"/dev/shm/rows-{Guid.NewGuid():N}").FullName;
+    private readonly string _directory = Directory.CreateDirectory($"/dev/shm/rows-{Path.GetRandomFileName()}").FullName;
 
     private string FilePath => Path.Join(_directory, "data.mdb");
 
