@@ -61,7 +61,7 @@ public sealed class OwnedVolume : IAsyncDisposable
         _status = new VolumeStatusView(site.Options.Volume, _owner, site.Rows!, site.Peers, _work, recovered.Store, history, forecast);
         _fill = new ShardFill(recovered, site.Peers, _work.Heal.Pace);
         _trays = new TrayUpkeep(site, wake =>
-            new TrayRound(site, recovered, _fill, new NodeAdmission(site, _work), new NodeUpkeep(site, _change, _logger), wake));
+            new TrayRound(site, recovered, _fill, _work, new NodeUpkeep(site, _change, _logger), wake));
         _layout = new LayoutChange(site, _work, _change, _trays, _logger);
         _change.Adopted = _trays.Wake;
         _work.Start(_change.RunAsync, history.RunAsync, _trays.RunAsync);

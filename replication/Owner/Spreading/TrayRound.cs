@@ -1,4 +1,5 @@
 using Gateway.Replication.Owner.Recovery;
+using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Trays;
 
@@ -25,10 +26,11 @@ internal sealed class TrayRound
     private readonly Random _random;
     private (TrayCensus Census, bool IsStuck)? _last;
 
-    public TrayRound(VolumeSite volume, RecoveredVolume recovered, ShardFill fill, NodeAdmission admission, NodeUpkeep nodes, Action wake)
+    public TrayRound(VolumeSite volume, RecoveredVolume recovered, ShardFill fill, VolumeWork work, NodeUpkeep nodes, Action wake)
     {
-        (_volume, _recovered, _fill, _admission, _nodes, _wake) = (volume, recovered, fill, admission, nodes, wake);
-        var site = new TraySite(recovered, volume.Peers, fill, volume.Options.DiscardDelay, volume.Time);
+        (_volume, _recovered, _fill, _nodes, _wake) = (volume, recovered, fill, nodes, wake);
+        _admission = new NodeAdmission(volume, work);
+        var site = new TraySite(recovered, volume.Peers, fill, work.Heal.Traffic, volume.Options.DiscardDelay, volume.Time);
         var sizes = new TraySizes(site);
         recovered.Slices.Discarded = sizes.NoteDiscarded;
         _adoption = new TrayAdoption(recovered, volume.Peers, site, sizes);

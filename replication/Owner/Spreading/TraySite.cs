@@ -10,7 +10,8 @@ namespace Gateway.Replication.Owner.Spreading;
 
 /// <summary>The rows and nodes of an owned volume, for moves of trays.</summary>
 /// <remarks>Any thread.</remarks>
-internal sealed class TraySite(RecoveredVolume recovered, VolumePeers peers, ShardFill fill, TimeSpan discardDelay, TimeProvider time)
+internal sealed class TraySite(
+    RecoveredVolume recovered, VolumePeers peers, ShardFill fill, ClientTraffic traffic, TimeSpan discardDelay, TimeProvider time)
     : ITraySite
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
@@ -28,7 +29,7 @@ internal sealed class TraySite(RecoveredVolume recovered, VolumePeers peers, Sha
         }
 
         // An attempt without an answer may still take effect. So nothing else may be decided for these trays before one succeeds.
-        while (await recovered.Store.ExecuteAsync(rows, cancellation).AsTask().WaitAsync(cancellation) != StoreOutcome.Ok)
+        while (await traffic.CommitOwnAsync(rows, cancellation) != StoreOutcome.Ok)
             await Task.Delay(RetryPause, time, cancellation);
         foreach (var tray in trays) peers.Layout.Forget(tray.Id);
     }
