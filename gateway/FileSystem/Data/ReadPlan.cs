@@ -1,6 +1,5 @@
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Data;
@@ -59,8 +58,8 @@ internal sealed class ReadPlan
         IVolumeStore store, long offset, Memory<byte> destination, CancellationToken cancellation)
     {
         var outcome = StoreOutcome.Ok;
-        if (_slices.Count == 1) outcome = await ReadAsync(store, _slices[0], destination, cancellation);
-        else if (_slices.Count > 1) outcome = await ReadAllAsync(store, destination, cancellation);
+        if (_slices.Count == 1) outcome = await _slices[0].ReadAsync(store, destination, cancellation);
+        else if (_slices.Count > 1) (outcome, _) = await SlicePieces.ReadAsync(store, _slices, destination, cancellation);
 
         foreach (var piece in Buffered)
         {
@@ -68,30 +67,6 @@ internal sealed class ReadPlan
             if (at >= destination.Length) continue;
             var length = Math.Min(piece.Length, destination.Length - at);
             piece.Buffer.Span.Slice(piece.BufferOffset, length).CopyTo(destination.Span[at..]);
-        }
-
-        return outcome;
-    }
-
-    private static ValueTask<StoreOutcome> ReadAsync(
-        IVolumeStore store, in SlicePiece piece, Memory<byte> destination, CancellationToken cancellation) =>
-        store.ReadSliceAsync(piece.Slice, piece.SliceOffset, destination.Slice(piece.At, piece.Length), cancellation);
-
-    private async ValueTask<StoreOutcome> ReadAllAsync(
-        IVolumeStore store, Memory<byte> destination, CancellationToken cancellation)
-    {
-        const int readsMax = 16;
-        var outcome = StoreOutcome.Ok;
-        var running = new List<Task<StoreOutcome>>(readsMax);
-        for (var i = 0; i < _slices.Count;)
-        {
-            running.Clear();
-            for (; i < _slices.Count && running.Count < readsMax; i++)
-                running.Add(ReadAsync(store, _slices[i], destination, cancellation).AsTask());
-            foreach (var read in await Task.WhenAll(running))
-            {
-                if (read != StoreOutcome.Ok) outcome = read;
-            }
         }
 
         return outcome;
@@ -122,6 +97,4 @@ internal sealed class ReadPlan
 
         return false;
     }
-
-    private readonly record struct SlicePiece(SliceRef Slice, int SliceOffset, int At, int Length);
 }

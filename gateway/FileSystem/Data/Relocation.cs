@@ -9,8 +9,6 @@ internal sealed class Relocation(IVolumeStore store, InodeId inode, IReadOnlyLis
 {
     public const int ExtentsMax = 1024;
 
-    private const int ReadsAtOnce = 8;
-
     /// <inheritdoc cref="RelocateMutation.IsCleaning"/>
     public bool IsCleaning { get; init; }
 
@@ -36,22 +34,12 @@ internal sealed class Relocation(IVolumeStore store, InodeId inode, IReadOnlyLis
 
     private async Task<StoreOutcome> ReadAsync(Memory<byte> bytes, CancellationToken cancellation)
     {
-        var reads =
+        var pieces =
             from run in runs
             from extent in run.Extents
             where !extent.IsInline
-            select (extent.Slice, extent.SliceOffset, To: bytes.Slice(run.SliceOffset + (int)(extent.Start - run.Start), extent.Length));
-        foreach (var some in reads.Chunk(ReadsAtOnce))
-        {
-            var outcomes = await Task.WhenAll(
-                some.Select(async read => await store.ReadSliceAsync(read.Slice, read.SliceOffset, read.To, cancellation)));
-            var failed = Array.FindIndex(outcomes, outcome => outcome != StoreOutcome.Ok);
-            if (failed < 0) continue;
-
-            Unreadable = some[failed].Slice.Id;
-            return outcomes[failed];
-        }
-
-        return StoreOutcome.Ok;
+            select new SlicePiece(extent.Slice, extent.SliceOffset, run.SliceOffset + (int)(extent.Start - run.Start), extent.Length);
+        (var outcome, Unreadable) = await SlicePieces.ReadAsync(store, [.. pieces], bytes, cancellation);
+        return outcome;
     }
 }

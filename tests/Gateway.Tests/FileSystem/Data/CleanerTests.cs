@@ -62,6 +62,23 @@ public sealed class CleanerTests : HistoryFixture
     }
 
     [Test]
+    public async Task WhatIsLeftOfASliceBetweenSmallWritesIsReadTogether()
+    {
+        await MakeAsync(4 * MiB);
+        for (var offset = 0; offset < MiB; offset += 2 * Block) await OverwriteAsync(offset, Block);
+        var reads = 0;
+        Store.Interfere = call =>
+        {
+            if (call == StoreCall.ReadSlice) Interlocked.Increment(ref reads);
+            return null;
+        };
+
+        await CheckAsync(_file, _content[..MiB]);
+
+        Assert.That(reads, Is.EqualTo(8));
+    }
+
+    [Test]
     public async Task TheDensestRunIsMergedFirst()
     {
         await MakeAsync(4 * MiB);
