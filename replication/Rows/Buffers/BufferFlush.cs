@@ -15,6 +15,12 @@ internal sealed class BufferFlush(LmdbEnvironment environment, BufferVersion ver
     /// <summary>So many are still in the processor's cache for the second pass.</summary>
     private const int PassRows = 2048;
 
+    /// <summary>
+    /// The middle is that by count, and a page that grows at its end is split there instead. So the last 32nd of the rows is put first.
+    /// The others then land before rows like themselves, and not before the long keys of <see cref="LmdbMeta"/>.
+    /// </summary>
+    private const int TailShare = 32;
+
     private BufferTrees Trees => version.Buffer.Trees;
 
     public void Write(nint transaction)
@@ -40,8 +46,9 @@ internal sealed class BufferFlush(LmdbEnvironment environment, BufferVersion ver
             foreach (var gap in Trees.List(changes.Gaps)) Delete(cursor, rows, Trees.ValueOf(gap), Trees.KeyOf(gap));
             foreach (var nodes in Trees.List(changes.Puts).Chunk(PassRows))
             {
-                Put(cursor, nodes, isSecondPass: false);
-                Put(cursor, nodes, isSecondPass: true);
+                var tail = ^(1 + nodes.Length / TailShare);
+                Put(cursor, nodes.AsSpan(tail..));
+                Put(cursor, nodes.AsSpan(..tail));
             }
         }
         finally
@@ -63,13 +70,16 @@ internal sealed class BufferFlush(LmdbEnvironment environment, BufferVersion ver
             environment.Damage.CheckRead(LmdbValue.Delete(cursor, rows.Key), "cursor_del");
     }
 
-    private void Put(nint cursor, int[] nodes, bool isSecondPass)
+    private void Put(nint cursor, ReadOnlySpan<int> nodes)
     {
-        foreach (var (at, node) in nodes.Index())
+        foreach (var isSecondPass in (ReadOnlySpan<bool>)[false, true])
         {
-            var isDeferred = at * Deferred % Period < Deferred;
-            if (isDeferred == isSecondPass)
-                environment.Damage.CheckRead(LmdbValue.Put(cursor, Trees.KeyOf(node), Trees.ValueOf(node), 0), "cursor_put");
+            for (var at = 0; at < nodes.Length; at++)
+            {
+                var isDeferred = at * Deferred % Period < Deferred;
+                if (isDeferred == isSecondPass)
+                    environment.Damage.CheckRead(LmdbValue.Put(cursor, Trees.KeyOf(nodes[at]), Trees.ValueOf(nodes[at]), 0), "cursor_put");
+            }
         }
     }
 }

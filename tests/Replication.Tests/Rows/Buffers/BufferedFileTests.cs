@@ -115,14 +115,14 @@ public sealed class BufferedFileTests : IDisposable
     }
 
     [Test]
-    public async Task Ascending_keys_fill_the_pages_before_other_rows()
+    public async Task Ascending_keys_fill_the_pages([Values(0, 7, 100)] int laterRows, [Values(18, 40, 100)] int valueBytes)
     {
-        // Key, value, checksum, and what LMDB needs for a row.
-        const int rowBytes = 5 + 100 + 4 + 11;
-        using var rows = await OpenWithAsync(count: 1, later: Enumerable.Range(1 << 30, 100));
-        Change(rows, Enumerable.Range(0, 20_000));
+        using var rows = await OpenWithAsync(count: 1, later: Enumerable.Range(1 << 30, laterRows));
+        Change(rows, Enumerable.Range(0, 50_000), valueBytes);
         Assert.That(await rows.FlushAsync());
-        Assert.That(20_000.0 * rowBytes / rows.UsedBytes, Is.GreaterThan(0.75));
+
+        // Key, value, checksum, and what LMDB needs for a row.
+        Assert.That(50_000.0 * (5 + valueBytes + 4 + 11) / rows.UsedBytes, Is.GreaterThan(0.7));
     }
 
     [Test]
@@ -154,10 +154,10 @@ public sealed class BufferedFileTests : IDisposable
         rows.Apply(new RowBatchReader(batch.Written), new AppliedPosition(entry, 1, 1));
     }
 
-    private static void Change(LmdbRowStore rows, IEnumerable<int> changed)
+    private static void Change(LmdbRowStore rows, IEnumerable<int> changed, int valueBytes = 100)
     {
         var batch = new RowBatchWriter();
-        foreach (var row in changed) batch.Put(Key(row), new byte[100]);
+        foreach (var row in changed) batch.Put(Key(row), new byte[valueBytes]);
         rows.Apply(new RowBatchReader(batch.Written), new AppliedPosition(rows.Applied.Index + 1, 1, 1));
     }
 

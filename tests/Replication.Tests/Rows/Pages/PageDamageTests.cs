@@ -1,4 +1,5 @@
 using System.Text;
+using Gateway.Assertions;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 
@@ -98,6 +99,7 @@ public sealed class PageDamageTests : IDisposable
         var outcomes = bits.ToLookup(bit =>
         {
             DamagedRows.Flip(path, bit);
+            HangLimitAttribute.NoteProgress();
             var outcome = judge();
             if (restore is null) DamagedRows.Flip(path, bit);
             else restore();
