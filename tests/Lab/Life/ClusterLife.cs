@@ -32,7 +32,7 @@ internal sealed class ClusterLife : IDisposable
         Administrator = new Administrator(Site, seed);
         _access = new AccessSteps(this);
         _steps = [.. new MemberSteps(this).All, .. new PowerSteps(this).All, .. new CopySteps(this).All, .. new DiskSteps(this).All,
-            .. new NetworkSteps(this).All, .. new VolumeSteps(this).All, .. _access.All];
+            .. new NetworkSteps(this).All, .. new VolumeSteps(this).All, .. new RowSteps(this).All, .. _access.All];
     }
 
     public Site Site { get; } = new();

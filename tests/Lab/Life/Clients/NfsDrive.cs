@@ -60,6 +60,10 @@ internal sealed class NfsDrive(LabNetwork network, IPEndPoint server, Nfs3Handle
         Ask(path, Nfs3Procedure.Remove, writer => NfsShare.Where(directory, Path.GetFileName(path)).Write(writer), stop);
     }
 
+    /// <summary>Makes a symbolic link in the root.</summary>
+    public void Link(string name, string target, CancellationToken stop) =>
+        Ask(name, Nfs3Procedure.SymLink, writer => new SymLinkArgs { Where = NfsShare.Where(root, name), Path = Encoding.UTF8.GetBytes(target) }.Write(writer), stop);
+
     /// <summary>The names in a directory.</summary>
     public List<string> List(string path, CancellationToken stop)
     {

@@ -20,6 +20,7 @@ internal sealed class Office : IDisposable
     private readonly NfsDrive _reader;
     private readonly LabNetwork _network;
     private readonly IPEndPoint _smb;
+    private readonly NfsDrive[] _crowd;
 
     public Office(LabNetwork network, SmbUser user, int seed)
     {
@@ -29,6 +30,7 @@ internal sealed class Office : IDisposable
         using var share = network.Enter(() => NfsShare.Mount(nfs, Nasgate.NfsPort, "/files", 1));
         foreach (var name in (string[])["nfs", "smb"]) Assert.That(share.MkDir(share.Root, name, DirectoryMode).Status, Is.EqualTo(Nfs3Status.Ok));
         _reader = new NfsDrive(network, nfs, share.Root, 0x1000_0000);
+        _crowd = [.. Enumerable.Range(3, 12).Select(number => new NfsDrive(network, nfs, share.Root, (uint)number << 28))];
         _writers =
         [
             new Writer("nfs", new NfsDrive(network, nfs, share.Root, 0x2000_0000), seed + 1),
@@ -104,6 +106,12 @@ internal sealed class Office : IDisposable
         for (long offset = 0; offset < bytes; offset += block.Length) await WithDriveAsync(stop => _reader.Write(name, offset, block, stop));
     }
 
+    /// <summary>Makes so many calls outside the ledger, from many clients at once.</summary>
+    public Task CrowdAsync(int calls, Action<NfsDrive, int, CancellationToken> call) => Task.WhenAll(_crowd.Select(async (drive, first) =>
+    {
+        for (var number = first; number < calls; number += _crowd.Length) await WithDriveAsync(stop => call(drive, number, stop));
+    }));
+
     public Task WriteImagesAsync() => WhileIdleAsync(() => Task.WhenAll(_writers.Select(writer => WithDriveAsync(writer.WriteImage))));
 
     /// <summary>Makes a call in a new session. Returns why it was refused, or null.</summary>
@@ -126,6 +134,7 @@ internal sealed class Office : IDisposable
     public void Dispose()
     {
         foreach (var writer in _writers) writer.Dispose();
+        foreach (var drive in _crowd) drive.Dispose();
         _reader.Dispose();
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Gateway.Lab.Life.World;
 
 namespace Gateway.Lab.Life.Steps;
 
@@ -28,6 +29,12 @@ internal sealed class PowerSteps(ClusterLife life)
     {
         var machine = await life.PickAsync(Duty.Owner);
         life.Site.PowerOff(machine);
+        await ReturnWithRowsAsync(life, machine);
+    }
+
+    /// <summary>Starts a machine again after a power cut. It must use the rows that it has.</summary>
+    public static async Task ReturnWithRowsAsync(ClusterLife life, Machine machine)
+    {
         await life.EndureAsync();
         var process = life.Site.PowerOn(machine);
         await process.LineAsync("nasgate: ready", LabMachines.StepMax);
