@@ -5,10 +5,10 @@ set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 work=$1 nasgate=$2
 shift 2
-rounds=15 rest=12 client=nfs cluster=serve events=power,leader,kill,stop,move overload=0
+rounds=15 rest=12 client=nfs cluster=serve events=power,leader,kill,stop,move overload=0 files=0
 while [ $# -gt 0 ]; do
   case $1 in
-  --rounds | --rest | --client | --cluster | --events | --overload) declare "${1#--}=${2:?bench: $1 needs a value}" ;;
+  --rounds | --rest | --client | --cluster | --events | --overload | --files) declare "${1#--}=${2:?bench: $1 needs a value}" ;;
   *) echo "bench: unknown option $1" >&2; exit 2 ;;
   esac
   shift 2
@@ -18,6 +18,7 @@ fail() { echo "bench failover: $*" >&2; exit 1; }
 [[ $rounds =~ ^[1-9][0-9]*$ && $rest =~ ^[0-9]+$ && $overload =~ ^[0-9]+$ ]] || fail "--rounds, --rest and --overload take whole numbers"
 [[ $client =~ ^(nfs|smb)$ ]] || fail "--client is nfs or smb"
 [[ $cluster =~ ^(serve|join)$ ]] || fail "--cluster is serve or join"
+[[ $files = 0 || $cluster-$files =~ ^join-[0-9]+$ ]] || fail "--files takes a whole number, and needs --cluster join"
 [[ ,$events =~ ^(,(power|leader|kill|move|stop))+$ ]] || fail "--events is a list of power, leader, kill, move and stop"
 [ "$(id -u)" = 0 ] || fail "needs root, because it creates network namespaces"
 tools=(linux.uml etcd curl)
@@ -41,7 +42,7 @@ clean_up() {
 
 # await WHAT COMMAND...
 await() {
-  local until=$((SECONDS + 180))
+  local until=$((SECONDS + 180 + files / 2000))
   until "${@:2}"; do
     ((SECONDS < until)) || { tail -n 5 "$work"/*.log >&2; fail "timed out waiting for $1"; }
     sleep 0.25
@@ -105,10 +106,37 @@ is_ready() { grep -qs '^nasgate: ready' "$work/gateway$1.log"; }
 
 tolerates_failure() { [[ $(ask 1 machine list --json 2>/dev/null | tr -d ' \n') =~ \"tolerates\":1 ]]; }
 
+has_checkpoints() { (($(cat "$work"/m1/logs/* 2>/dev/null | grep -c 'Checkpoint at entry') >= 2)); }
+
+have_all() {
+  [ "$(find "$work"/m?/gateway/rows -name data.mdb -size +$((files * 400))c | wc -l)" = 3 ] &&
+    [ "$(ask 1 status | grep -c ', 0 entries behind\|no data to heal')" = 3 ]
+}
+
+# As in scale-files.sh. The machine has one node, because three would not fit beside those that join.
+generate_files() {
+  local process generator=$here/../../artifacts/bin/Gateway.RowsBench/release/Gateway.RowsBench.dll
+  dotnet build "$here/../RowsBench" -c Release -v q -nologo -p:RunAnalyzers=false >&2
+  process=$(cat "$work/gateway1.pid")
+  ask 1 history off >/dev/null
+  ask 1 file mkdir /many >/dev/null
+  printf 'the first line of a text' | ask 1 file put /model >/dev/null
+  # The journal lacks the generated files. This fills its first segment, which is then trimmed, so the standbys load a checkpoint.
+  on 1 dotnet "$generator" scale small 2049 20000 >/dev/null
+  kill "$process"
+  await "the gateway to exit" is_gone "$process"
+  rm "$work"/m1/logs/*
+  dotnet "$generator" scale generate "$work"/m1/gateway/rows/*/ "$files"
+  NASGATE_NODES=1 start_gateway 1
+  await "two checkpoints" has_checkpoints
+  ask 1 history on >/dev/null
+}
+
 create_by_join() {
   local token
-  boot 1
+  if ((files > 0)); then NASGATE_NODES=1 boot 1; else boot 1; fi
   await "the first machine" is_ready 1
+  ((files == 0)) || generate_files
   token=$(ask 1 invite | grep -o 'nasgate1-[^ ]*')
   for machine in 2 3; do
     plug_in "$machine"
@@ -116,6 +144,7 @@ create_by_join() {
     await "machine $machine to join" is_ready "$machine"
   done
   await "the copies" tolerates_failure
+  ((files == 0)) || await "the rows and slices of the standbys" have_all
   ask 1 address add "$service" >/dev/null
 }
 

@@ -3,13 +3,14 @@ using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Replication.Nodes;
 using Gateway.Replication.Owner;
+using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Store;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.RowsBench;
 
-/// <summary>A volume and its three nodes in this process, linked over TCP.</summary>
-internal sealed class LoopbackVolume(string directory) : IAsyncDisposable
+/// <summary>A volume and its nodes in this process, linked over TCP.</summary>
+internal sealed class LoopbackVolume(string directory, int nodeCount = 3) : IAsyncDisposable
 {
     private static readonly LinkTrust Trust = new(ClusterSecret.FromKey(new byte[32]));
 
@@ -20,10 +21,13 @@ internal sealed class LoopbackVolume(string directory) : IAsyncDisposable
 
     public async Task<IVolumeStore> StartAsync()
     {
+        var nodes = new List<NodeAddress>();
+        while (nodes.Count < nodeCount) nodes.Add(await StartNodeAsync($"n{nodes.Count + 1}"));
         var options = new ReplicationOptions
         {
             Volume = "files",
-            Nodes = [await StartNodeAsync("n1"), await StartNodeAsync("n2"), await StartNodeAsync("n3")],
+            Nodes = nodes[..3],
+            Resolver = new GivenNodes(nodes),
             Trust = Trust,
             OwnerAddress = "bench",
             RowsDirectory = Path.Join(directory, "rows"),

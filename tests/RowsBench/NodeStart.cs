@@ -1,6 +1,7 @@
 using System.Globalization;
 using Gateway.Replication;
 using Gateway.Replication.Nodes;
+using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -25,7 +26,7 @@ internal static class NodeStart
         var (slices, heap) = (node.Requests.Condition(new NodeConditionRequest(Guid.Empty)).SliceCount, GC.GetTotalMemory(forceFullCollection: true));
         await Console.Out.WriteLineAsync(
             $"{slices,11:N0} slices {reads,8:N0} reads {processor.TotalSeconds,5:N1} s cpu; then {CountReads() - started,8:N0} reads;"
-            + $" heap {heap >> 20,5:N0} MiB, {(double)heap / slices,5:N1} B a slice; peak {Field("status", "VmHWM") >> 10,5:N0} MiB");
+            + $" heap {heap >> 20,5:N0} MiB, {(double)heap / slices,5:N1} B a slice, counted {IndexMemory.Shared.Bytes >> 20,5:N0} MiB; peak {Field("status", "VmHWM") >> 10,5:N0} MiB");
     }
 
     private static long CountReads() => Field("io", "syscr");

@@ -7,13 +7,20 @@ internal static class ScaleStep
 {
     public static async Task<int> RunAsync(string[] step)
     {
-        if (step is ["hollow", _, _, _]) HollowSegments.Write(step[1], segments: Number(2), stride: Number(3));
-        else if (step is ["start", _]) await NodeStart.RunAsync(step[1]);
-        else if (step is ["refill", _, _]) await NodeRefill.RunAsync(step[1], slices: Number(2));
-        else if (step is ["generate", _, _]) GeneratedFiles.Write(step[1], files: Number(2));
-        else if (step is ["change", _, _]) ScatteredChanges.Run(port: Number(1), files: Number(2));
-        else if (step is ["generations", _, _]) await Generations.RunAsync(step[1], files: Number(2));
-        else return 2;
+        switch (step[0])
+        {
+            case "hollow": HollowSegments.Write(step[1], segments: Number(2), stride: Number(3)); break;
+            case "start": await NodeStart.RunAsync(step[1]); break;
+            case "refill": await NodeRefill.RunAsync(step[1], slices: Number(2)); break;
+            case "rebuild": await NodeRefill.RebuildAsync(step[1], slices: Number(2)); break;
+            case "generate": GeneratedFiles.Write(step[1], files: Number(2)); break;
+            case "change": ScatteredChanges.Run(port: Number(1), files: Number(2)); break;
+            case "generations": await Generations.RunAsync(step[1], files: Number(2)); break;
+            case "small": await SmallContent.WriteAsync(port: Number(1), files: Number(2)); break;
+            case "read": AgedRead.Run(port: Number(1)); break;
+            default: return 2;
+        }
+
         return 0;
 
         int Number(int at) => int.Parse(step[at], CultureInfo.InvariantCulture);
