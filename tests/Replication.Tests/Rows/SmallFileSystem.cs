@@ -34,6 +34,10 @@ internal sealed class SmallFileSystem : IDisposable
     public void Remount()
     {
         Assert.That(() => Run("umount", Path), Is.Zero.After(60_000, 100), "A child of another test may have inherited a file.");
+
+        // A mount namespace that was created meanwhile has a copy of the mount, which this removes.
+        Directory.Delete(Path);
+        Directory.CreateDirectory(Path);
         Assert.That(Run("mount", "-o", "loop", Image, Path), Is.Zero);
     }
 

@@ -7,8 +7,9 @@ namespace Gateway.Replication.Tests.Standby;
 /// <summary>The disk of the gateway is full, while the nodes have space.</summary>
 public sealed class FullRowsTests
 {
-    [TestCase("ext4", 64)]
-    [TestCase("btrfs", 128)]
+    // Once it has room, the disk must take all that the write buffers hold.
+    [TestCase("ext4", 128)]
+    [TestCase("btrfs", 256)]
     public async Task A_gateway_without_room_for_its_rows_serves_nothing_false_and_goes_on_when_there_is_room(string type, int mebibytes)
     {
         using var disk = new SmallFileSystem(type, mebibytes);
