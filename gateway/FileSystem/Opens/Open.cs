@@ -138,8 +138,8 @@ public sealed class Open
 
     /// <summary>
     /// Closes the open and releases its locks. If it is the last open of a name or stream that is marked for deletion, that is removed
-    /// before this completes. Further calls do nothing. The status is Unavailable when the open has rows and the next owner of the
-    /// volume may restore it.
+    /// before this completes. Further calls do nothing. The open is closed whatever the status. It fails if the removal may not have
+    /// happened, or if the open has rows and the next owner of the volume may restore it.
     /// </summary>
     public async ValueTask<FileStatus> CloseAsync()
     {
@@ -148,11 +148,11 @@ public sealed class Open
         await Times.SettleWriteTimeAsync();
         var status = await Closing.DetachAndRemoveAsync(_isModified);
         Table.Left(this);
-        if (Link is { } link) await link.CloseAsync();
+        var ofLink = Link is { } link ? await link.CloseAsync() : FileStatus.Ok;
 
         // Another protocol may have removed the last name of the file meanwhile.
         await Tree.Mutations.EndUnnamedAsync(File);
-        return IsRecorded && status == FileStatus.Unavailable ? FileStatus.Unavailable : FileStatus.Ok;
+        return status is FileStatus.Ok or FileStatus.NoEntry or FileStatus.Stale ? ofLink : status;
     }
 
     /// <summary>

@@ -72,10 +72,13 @@ public readonly struct OpenDeletion(Open open)
 
     internal async ValueTask<FileStatus> RemoveStreamAsync(Func<Open, ValueTask<bool>>? isKept)
     {
-        if (isKept is null || !await isKept(open))
-            return (await open.Tree.Streams.RemoveAsync(open.File, open.StreamName, open.Inode, open.Caller, Erase)).Status;
+        if (isKept is not null && await isKept(open))
+            return Erase is { } erase ? StoreStatus.Of(await open.Table.RecordAsync(Content.File, erase)) : FileStatus.Ok;
 
-        return Erase is { } erase ? StoreStatus.Of(await open.Table.RecordAsync(Content.File, erase)) : FileStatus.Ok;
+        var removed = await open.Tree.Streams.RemoveAsync(open.File, open.StreamName, open.Inode, open.Caller, Erase);
+
+        // No client has asked to remove a stream that is only useless.
+        return isKept is null || open.IsRecorded ? removed.Status : FileStatus.Ok;
     }
 
     /// <summary>When the file has a persistent open, the change is durable before the status is Ok.</summary>

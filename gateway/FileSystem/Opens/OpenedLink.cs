@@ -29,8 +29,7 @@ internal sealed class OpenedLink(Open target, FollowedLink followed)
         }
 
         // The target was closed meanwhile, and did not see this open.
-        if (target.IsClosed) await CloseAsync();
-        return FileStatus.Ok;
+        return target.IsClosed ? await CloseAsync() : FileStatus.Ok;
     }
 
     public async ValueTask<FileStatus> RenameAsync(
@@ -46,10 +45,7 @@ internal sealed class OpenedLink(Open target, FollowedLink followed)
         return status;
     }
 
-    public async ValueTask CloseAsync()
-    {
-        if (Interlocked.Exchange(ref _marked, null) is { } marked) await marked.CloseAsync();
-    }
+    public ValueTask<FileStatus> CloseAsync() => Interlocked.Exchange(ref _marked, null)?.CloseAsync() ?? new(FileStatus.Ok);
 
     private async ValueTask<(FileStatus Status, Open? Open)> OpenAsync(FollowedLink link, Action? pending, CancellationToken cancellation)
     {

@@ -8,7 +8,7 @@ public sealed class LifeToleranceTests
     public Task A_machine_is_rolled_back() => LifeFixture.FollowAsync("roll-back");
 
     [Test]
-    public Task The_disk_of_the_owner_hangs() => LifeFixture.FollowAsync("freeze-disk");
+    public Task The_disk_of_the_owner_hangs() => LifeFixture.FollowAsync("freeze-while-deleting");
 
     [Test]
     public Task The_owner_loses_its_link_to_the_clients() => LifeFixture.FollowAsync("cut-client-link");

@@ -54,6 +54,36 @@ public sealed class DeletionTests : OpenFixture
     }
 
     [Test]
+    public async Task ACloseReportsARemovalThatFailed(
+        [Values("f", "f:stream")] string path, [Values] bool onClose, [Values(StoreOutcome.Unavailable, StoreOutcome.NoSpace)] StoreOutcome outcome)
+    {
+        var open = await OpenAsync(NewClient(), path, options: onClose ? OpenOptions.DeleteOnClose : default);
+        if (!onClose) await open.Deletion.SetPendingAsync(true);
+        Store.Interfere = call => call == StoreCall.Execute ? new StoreInterference(outcome) : null;
+
+        Assert.That(await open.CloseAsync(), Is.EqualTo(StoreStatus.Of(outcome)));
+        Assert.That(Tree.Opens.Count, Is.Zero);
+        Assert.That(await OpenStatusAsync(NewClient(), path, disposition: OpenDisposition.Open), Is.EqualTo(FileStatus.Ok));
+    }
+
+    [Test]
+    public async Task ACloseSucceedsIfAnotherProtocolHasRemovedTheName([Values("f", "f:stream")] string path)
+    {
+        var open = await OpenAsync(NewClient(), path, options: OpenOptions.DeleteOnClose);
+        Assert.That((await Tree.Names.RemoveAsync(Tree.Root, Bytes("f"), open.File, Root)).Status, Is.EqualTo(FileStatus.Ok));
+        Assert.That(await open.CloseAsync(), Is.EqualTo(FileStatus.Ok));
+    }
+
+    [Test]
+    public async Task ACloseSucceedsIfAStreamStaysThatNobodyHasDeleted()
+    {
+        var open = await OpenAsync(NewClient(), "f:stream");
+        open.Deletion.KeepStreamIf(_ => ValueTask.FromResult(false));
+        Store.Interfere = call => call == StoreCall.Execute ? new StoreInterference(StoreOutcome.ReadOnly) : null;
+        Assert.That(await open.CloseAsync(), Is.EqualTo(FileStatus.Ok));
+    }
+
+    [Test]
     public async Task DeletionCanBeTakenBack()
     {
         var open = await OpenAsync(NewClient(), "f");

@@ -20,12 +20,13 @@ internal sealed class Office : IDisposable
     private readonly NfsDrive _reader;
     private readonly LabNetwork _network;
     private readonly IPEndPoint _smb;
+    private readonly SmbUser _user;
     private readonly NfsDrive[] _crowd;
 
     public Office(LabNetwork network, SmbUser user, int seed)
     {
         var address = IPAddress.Parse(Site.ServiceAddress);
-        (_network, _smb) = (network, new IPEndPoint(address, SmbTarget.Port));
+        (_network, _user, _smb) = (network, user, new IPEndPoint(address, SmbTarget.Port));
         var nfs = new IPEndPoint(address, Nasgate.NfsPort);
         using var share = network.Enter(() => NfsShare.Mount(nfs, Nasgate.NfsPort, "/files", 1));
         foreach (var name in (string[])["nfs", "smb"]) Assert.That(share.MkDir(share.Root, name, DirectoryMode).Status, Is.EqualTo(Nfs3Status.Ok));
@@ -111,6 +112,24 @@ internal sealed class Office : IDisposable
     {
         for (var number = first; number < calls; number += _crowd.Length) await WithDriveAsync(stop => call(drive, number, stop));
     }));
+
+    /// <summary>Runs something while SMB clients create and delete files without a pause. The next comparison finds any that has stayed.</summary>
+    public async Task WhileDeletingAsync(Func<Task> action)
+    {
+        var running = Task.Run(action);
+        await Task.WhenAll([running, .. Enumerable.Range(0, 8).Select(DeleteAsync)]);
+
+        async Task DeleteAsync(int client)
+        {
+            using var drive = new SmbDrive(_network, _smb, _user.Name, _user.Password);
+            for (var number = 0; !running.IsCompleted; number++)
+            {
+                var path = $"smb/deleted-{client}-{number}";
+                await WithDriveAsync(stop => drive.Write(path, 0, new byte[1], stop));
+                await WithDriveAsync(stop => drive.Remove(path, stop));
+            }
+        }
+    }
 
     public Task WriteImagesAsync() => WhileIdleAsync(() => Task.WhenAll(_writers.Select(writer => WithDriveAsync(writer.WriteImage))));
 

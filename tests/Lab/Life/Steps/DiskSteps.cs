@@ -16,6 +16,7 @@ internal sealed class DiskSteps(ClusterLife life)
         new("lose-added-disk", () => Members.Exists(machine => machine.AddedDisks.Count > 0), LoseAddedAsync),
         new("fill-disk", FillAsync),
         new("freeze-disk", FreezeAsync),
+        new("freeze-while-deleting", () => life.Office.WhileDeletingAsync(FreezeAsync)),
         new("fail-disk", FailAsync),
         new("rot-content", RotAsync),
         new("flip-bit", FlipAsync),
