@@ -21,6 +21,11 @@ internal sealed class CheckpointWriter(
     /// <summary>A delta reads the journal. If that is so many times as large as the rows, a base is cheaper.</summary>
     private const int JournalPerRowsMax = 8;
 
+    /// <summary>A short outage is not worth a base. But the nodes of a layer may stay away, while the journal grows.</summary>
+    private const int MissesMax = 3;
+
+    private int _misses;
+
     /// <summary>
     /// True if it is large enough for deltas, and they fit. The reserve of a full volume is enough only for a base, while each of the two
     /// checkpoints may double before it is merged. Until the nodes have reported their space, it counts as enough.
@@ -34,7 +39,8 @@ internal sealed class CheckpointWriter(
     {
         var parent = FindParent(doubtedThrough) is { } found && deltas is not null && await deltas.AllowAsync(cancellation) ? found : null;
         var (outcome, record) = await TryWriteAsync(parent, cancellation);
-        if (outcome == StoreOutcome.Damaged && parent is not null) (outcome, record) = await TryWriteAsync(parent: null, cancellation);
+        if (parent is not null && (outcome == StoreOutcome.Damaged || _misses >= MissesMax))
+            (outcome, record) = await TryWriteAsync(parent: null, cancellation);
         if (record is null) return (outcome, null);
 
         // From here on entries may refer to the slices, whatever the outcome is. So they must not be discarded.
@@ -58,7 +64,7 @@ internal sealed class CheckpointWriter(
         List<Checkpoint> kept;
         long count;
         using (var snapshot = rows.OpenSnapshot()) (kept, count) = (Checkpoint.ReadAll(snapshot), snapshot.Count);
-        if (kept is not [.., var older, var newer] || count >= older.Count) return false;
+        if (kept is not [.., var older, var newer] || count >= older.Count || newer.BaseIndex <= doubtedThrough()) return false;
         foreach (var slice in newer.AllSlices)
         {
             if (await slices.VerifySliceAsync(slice, cancellation) != StoreOutcome.Ok) return false;
@@ -97,6 +103,7 @@ internal sealed class CheckpointWriter(
     {
         var writer = new LayerWriter(slices, cancellation);
         var record = await WriteSlicesAsync(parent, writer, cancellation);
+        _misses = record is null && writer.MissesLayer ? _misses + 1 : 0;
         var outcome = writer.Outcome != StoreOutcome.Ok ? writer.Outcome
             : record is null ? StoreOutcome.Damaged
             : record.Fits ? StoreOutcome.Ok : StoreOutcome.NoSpace;

@@ -23,6 +23,9 @@ public sealed class MemorySlices : ISliceStorage
     /// <summary>Refuses slices whatever <see cref="Space"/> says, as nodes do that have become full since their last report.</summary>
     public bool IsFullUnreported { get; set; }
 
+    /// <summary>A slice whose nodes do not answer.</summary>
+    public SliceId? Away { get; set; }
+
     /// <summary>Slices that exist, referenced or not.</summary>
     public IReadOnlyCollection<SliceId> Stored => (IReadOnlyCollection<SliceId>)_slices.Keys;
 
@@ -64,6 +67,7 @@ public sealed class MemorySlices : ISliceStorage
         cancellation.ThrowIfCancellationRequested();
         if (offset < 0 || offset > slice.Length - destination.Length)
             throw new ArgumentOutOfRangeException(nameof(offset), $"Outside of slice {slice.Id}.");
+        if (slice.Id == Away) return ValueTask.FromResult(StoreOutcome.Unavailable);
         if (!Holds(slice, out var bytes)) return ValueTask.FromResult(StoreOutcome.Damaged);
 
         bytes.AsSpan(offset, destination.Length).CopyTo(destination.Span);

@@ -11,6 +11,9 @@ internal sealed class LayerWriter(ISliceStorage slices, CancellationToken cancel
     /// <summary>The first failure, of a write or of a read.</summary>
     public StoreOutcome Outcome { get; private set; } = StoreOutcome.Ok;
 
+    /// <summary>A layer could not be read, because its nodes did not answer.</summary>
+    public bool MissesLayer => _reader.Outcome == StoreOutcome.Unavailable;
+
     public List<SliceRef> Written { get; } = [];
 
     /// <summary>What the last layer adds up to, if it has no deletions.</summary>

@@ -78,6 +78,20 @@ public sealed class LayeredCheckpointTests
     }
 
     [Test]
+    public async Task A_base_is_written_once_a_layer_has_stayed_away_for_three_merges()
+    {
+        await using var volume = await StartAsync(1000);
+        volume.Slices.Away = (await CheckpointAsync(volume)).AllSlices.First().Id;
+        await CheckpointAsync(volume);
+        await ChangeAsync(volume, Enumerable.Range(0, 600), deletes: true);
+
+        Checkpoint?[] tries = [await CheckpointAsync(volume), await CheckpointAsync(volume), await CheckpointAsync(volume)];
+
+        Assert.That(tries.Select(manifest => manifest?.Layers.Count), Is.EqualTo(new int?[] { null, null, 1 }));
+        await AssertRestoresAsync(volume, tries[^1]!);
+    }
+
+    [Test]
     public async Task A_row_that_differs_from_the_journal_reaches_no_delta()
     {
         await using var volume = await StartAsync(1000);
