@@ -5,7 +5,7 @@ namespace Gateway.FileSystem.Data;
 
 /// <summary>
 /// Versions before 0.7 did not count what was overwritten. This reads all extents once, a page in each round, and makes the files due for
-/// cleaning that may have thin slices. A row keeps its position, except in a volume with less than one page.
+/// cleaning that may have thin slices. A row keeps its position, unless the volume has less than one page and no such file.
 /// </summary>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class WasteSearch(IVolumeStore store, int extentsPerRound)
@@ -18,7 +18,7 @@ internal sealed class WasteSearch(IVolumeStore store, int extentsPerRound)
     {
         if (_hasEnded) return;
         var (files, next, hasRow) = await Task.Run(ReadPage, cancellation);
-        var step = new Step(files, hasRow || next is not [] ? [Version, .. next] : null);
+        var step = new Step(files, hasRow || files.Count > 0 || next is not [] ? [Version, .. next] : null);
         _hasEnded = (step.IsEmpty || await store.ExecuteAsync(step, cancellation) == StoreOutcome.Ok) && next is [];
     }
 

@@ -206,6 +206,19 @@ public sealed class CleanerTests : HistoryFixture
         await CheckAsync(_file);
     }
 
+    [Test]
+    public async Task AVolumeWithOneImageIsSearchedOnce()
+    {
+        await MakeAsync(8 * MiB);
+        foreach (var offset in (int[])[0, 4 * MiB])
+        {
+            await PunchUncountedAsync(offset);
+            await ReopenAsync();
+            await RunRoundAsync();
+            Assert.That(UsedBytes(), Is.EqualTo(5 * MiB));
+        }
+    }
+
     // Small neighbours would be merged by a pass that read them.
     [Test]
     public async Task OnlyTheWrittenZonesOfALargeFileAreSettledAndAfterARestartAll([Values] bool restarts)
