@@ -66,6 +66,8 @@ internal sealed class ControlFile(IDisk disk)
     private byte[] ReadCorrected()
     {
         var bytes = ReadAll(FileName);
+        if (JsonChecksum.Matches(Encoding.UTF8.GetString(bytes))) return bytes;
+
         var copy = disk.List().Contains(CopyName) ? ReadAll(CopyName) : [];
         var isSame = copy.Length == bytes.Length && copy.Where((value, at) => value != bytes[at]).Count() == 1;
         return isSame && JsonChecksum.Matches(Encoding.UTF8.GetString(copy)) ? copy : bytes;

@@ -123,6 +123,14 @@ public sealed class EmbeddedControlPlaneTests : ControlPlaneContract
     }
 
     [Test]
+    public async Task An_intact_file_does_not_need_its_copy()
+    {
+        using (var control = EmbeddedControlPlane.Open(_directory)) await control.CompareAndSetAsync("k", 0, "24", default);
+        await File.WriteAllBytesAsync(Path.Combine(_directory, "control.json.copy"), new byte[5 << 20]);
+        using (var control = EmbeddedControlPlane.Open(_directory)) Assert.That(await control.ReadAsync("k", default), Is.EqualTo(new ControlValue(1, "24")));
+    }
+
+    [Test]
     public async Task An_older_copy_does_not_replace_a_damaged_file()
     {
         var path = Path.Combine(_directory, "control.json");
