@@ -13,6 +13,8 @@ internal readonly record struct MemoryPlan(long Bytes)
     public const long LeastBytes = 600L << 20;
 
     private const long CachedBytesMin = 64 << 20;
+
+    /// <summary>For each so much, one volume has larger write buffers.</summary>
     private const long AmpleBytes = 1536 << 20;
 
     /// <summary>What the larger write buffers of a volume take more, with the pages of their flush.</summary>
@@ -27,7 +29,8 @@ internal readonly record struct MemoryPlan(long Bytes)
     private long MoreBytes => Bytes - LeastBytes;
 
     /// <summary>Larger write buffers take a longer burst of changes before a flush competes with it.</summary>
-    public LmdbOptions ForRows() => new LmdbOptions() is var least && Bytes < AmpleBytes
+    /// <param name="opened">How many volumes the gateway has already.</param>
+    public LmdbOptions ForRows(int opened) => new LmdbOptions() is var least && opened >= Bytes / AmpleBytes
         ? least
         : least with { BufferBytes = 2 * least.BufferBytes, BufferRows = 2 * least.BufferRows };
 
@@ -38,10 +41,9 @@ internal readonly record struct MemoryPlan(long Bytes)
     /// <param name="volumes">How many volumes the gateway has.</param>
     /// <param name="indexBytes">What the indexes of the nodes take. They cannot shrink.</param>
     public long CachedBytes(int volumes, long indexBytes = 0) =>
-        CachedBytesMin + Math.Max(0, SpareBytes(volumes, indexBytes) - (Bytes < AmpleBytes ? 0 : LargerBuffersBytes));
+        CachedBytesMin + Math.Max(0, SpareBytes(volumes) - indexBytes) / Math.Max(1, volumes);
 
-    /// <summary>The smallest plan that covers such indexes.</summary>
-    public static MemoryPlan Covering(long indexBytes) => new(LeastBytes + Math.Max(0, indexBytes - SmallIndexBytes) * 4 / 3);
+    public bool Covers(int volumes, long indexBytes) => indexBytes <= SmallIndexBytes + SpareBytes(volumes);
 
     public static bool TryParse(string text, out MemoryPlan plan)
     {
@@ -49,5 +51,5 @@ internal readonly record struct MemoryPlan(long Bytes)
         return plan.Bytes >= LeastBytes;
     }
 
-    private long SpareBytes(int volumes, long indexBytes) => (MoreBytes * 3 / 4 - indexBytes) / Math.Max(1, volumes);
+    private long SpareBytes(int volumes) => MoreBytes * 3 / 4 - Math.Min(Math.Max(1, volumes), Bytes / AmpleBytes) * LargerBuffersBytes;
 }

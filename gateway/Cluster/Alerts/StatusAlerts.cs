@@ -37,12 +37,12 @@ internal sealed class StatusAlerts
                 _ => "Renew it: nasgate cluster renew --out DIR",
             });
 
-    public static IEnumerable<Alert> Find(string gateway, MemoryPlan memory, long indexBytes)
+    public static IEnumerable<Alert> Find(string gateway, MemoryPlan memory, int volumes, long indexBytes)
     {
-        if (MemoryPlan.Covering(indexBytes).Bytes <= memory.Bytes) yield break;
+        if (memory.Covers(volumes, indexBytes)) yield break;
 
         // With room to grow, in steps, so that the advice lasts.
-        var gibibytes = (MemoryPlan.Covering(indexBytes * 5 / 4).Bytes >> 30) + 1;
+        var gibibytes = Enumerable.InfiniteSequence(1L, 1L).First(size => new MemoryPlan(size << 30).Covers(volumes, indexBytes * 5 / 4));
         yield return AlertRule.LittleMemory.Raise(
             gateway, $"Gateway {gateway} may use more than its --memory",
             $"The indexes of its nodes have outgrown it. Restart it with --memory {gibibytes}G if the machine has that much.");

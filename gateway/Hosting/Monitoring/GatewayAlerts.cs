@@ -45,7 +45,8 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         {
             _slowAt = gateway.Time.GetTimestamp();
             var ending = StatusAlerts.Find(certificates(), gateway.AuthorityEnds);
-            var memory = StatusAlerts.Find(gateway.Options.Name, gateway.Options.Memory, IndexMemory.Shared.Bytes);
+            var memory = StatusAlerts.Find(
+                gateway.Options.Name, gateway.Options.Memory, gateway.Volumes.Lifecycles.Count(), IndexMemory.Shared.Bytes);
             _slow = [.. ending, .. memory, .. FindOverQuota().Take(QuotasMax), .. FindLossesOfSnapshots()];
             if (_probe.IsCompleted && gateway.Options.UsesEtcd) _probe = ProbeAsync();
             if (_search.IsCompleted) _search = FindMissingDirectoriesAsync(gateway.Server);

@@ -297,7 +297,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
                 Activity = _activity,
                 SpillAfter = _options.SpillAfter,
                 RowsDirectory = _rows.Of(id),
-                Rows = _options.Memory.ForRows(),
+                Rows = _options.Memory.ForRows(_lifecycles.Count),
                 SliceCacheBytes = () => _options.Memory.CachedBytes(_lifecycles.Count, IndexMemory.Shared.Bytes),
             },
         };

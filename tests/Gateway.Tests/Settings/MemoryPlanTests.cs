@@ -48,8 +48,8 @@ public sealed class MemoryPlanTests
         Assert.That(least.CachedBytes(5), Is.EqualTo(64 * Mebibyte));
         Assert.That(more.CachedBytes(0), Is.EqualTo(640 * Mebibyte));
         Assert.That(more.CachedBytes(1), Is.EqualTo(640 * Mebibyte));
-        Assert.That(more.CachedBytes(3), Is.EqualTo(128 * Mebibyte));
-        Assert.That((least.ForRows().BufferBytes, more.ForRows().BufferBytes), Is.EqualTo((64 * Mebibyte, 128 * Mebibyte)));
+        Assert.That(more.CachedBytes(3), Is.EqualTo(256 * Mebibyte));
+        Assert.That(new[] { least.ForRows(0), more.ForRows(0), more.ForRows(1) }.Select(rows => rows.BufferBytes / Mebibyte), Is.EqualTo([64, 128, 64]));
         Assert.That(least.ForTransfers().ShareBytes(long.MaxValue), Is.EqualTo(TransferMemory.ReplyBytesMin));
         Assert.That(more.ForTransfers().ShareBytes(long.MaxValue), Is.EqualTo(TransferMemory.ReplyBytesMin + 128 * Mebibyte));
     }
@@ -59,8 +59,13 @@ public sealed class MemoryPlanTests
     public void The_cache_leaves_room_for_the_indexes(long indexes, long cached) =>
         Assert.That(new MemoryPlan(MemoryPlan.LeastBytes + 1024 * Mebibyte).CachedBytes(1, indexes * Mebibyte), Is.EqualTo(cached * Mebibyte));
 
-    [TestCase(20, 600)]
-    [TestCase(332, 1000)]
-    public void Large_indexes_need_more_than_the_least(long indexes, long needed) =>
-        Assert.That(MemoryPlan.Covering(indexes * Mebibyte).Bytes, Is.EqualTo(needed * Mebibyte));
+    [TestCase(600, 1, 32)]
+    [TestCase(1000, 1, 332)]
+    [TestCase(4600, 1, 2840)]
+    [TestCase(4600, 9, 2648)]
+    public void The_indexes_get_what_the_write_buffers_leave(long memory, int volumes, long indexes)
+    {
+        var plan = new MemoryPlan(memory * Mebibyte);
+        Assert.That((plan.Covers(volumes, indexes * Mebibyte), plan.Covers(volumes, indexes * Mebibyte + 1)), Is.EqualTo((true, false)));
+    }
 }

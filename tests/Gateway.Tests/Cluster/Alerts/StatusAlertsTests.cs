@@ -30,8 +30,8 @@ public sealed class StatusAlertsTests
     [Test]
     public void Indexes_that_outgrow_the_memory_are_reported_with_a_size_that_is_enough()
     {
-        Assert.That(StatusAlerts.Find("a", new MemoryPlan(1L << 30), 400 << 20).Single().ToString(), Does.Contain("--memory 2G"));
-        Assert.That(StatusAlerts.Find("a", new MemoryPlan(2L << 30), 400 << 20), Is.Empty);
+        Assert.That(StatusAlerts.Find("a", new MemoryPlan(1L << 30), volumes: 1, 400 << 20).Single().ToString(), Does.Contain("--memory 2G"));
+        Assert.That(StatusAlerts.Find("a", new MemoryPlan(2L << 30), volumes: 1, 400 << 20), Is.Empty);
     }
 
     [Test]
