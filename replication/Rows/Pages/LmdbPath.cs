@@ -20,7 +20,7 @@ internal struct LmdbPath(LmdbTree tree)
 
     public readonly bool IsAtEnd => Slot == Leaf.Count;
 
-    /// <summary>Goes to the first key that is not less than the given one. True if they are equal.</summary>
+    /// <summary>Goes to the first key that is not less than the given one. True if they are equal. The caller checks that row.</summary>
     public bool Seek(scoped ReadOnlySpan<byte> key)
     {
         if (tree.Depth == 0) return false;
@@ -28,7 +28,7 @@ internal struct LmdbPath(LmdbTree tree)
         CheckPlace();
         if (Slot > 0) tree.TryReadRow(Leaf, Slot - 1, out _, out _);
         else if (TryChangeLeaf(-1)) Slot = Leaf.Count;
-        if (!IsAtEnd || TryChangeLeaf(1)) tree.TryReadRow(Leaf, Slot, out _, out _);
+        if (IsAtEnd) TryChangeLeaf(1);
         return false;
     }
 

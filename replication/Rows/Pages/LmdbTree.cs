@@ -30,6 +30,7 @@ internal sealed class LmdbTree
     {
         var path = new LmdbPath(this);
         var exists = path.Seek(key);
+        if (!exists && !path.IsAtEnd) TryReadRow(path.Leaf, path.Slot, out _, out _);
         value = exists ? path.Leaf.ValueAt(path.Slot) : default;
         return exists;
     }
