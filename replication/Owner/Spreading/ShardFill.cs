@@ -17,7 +17,11 @@ internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, He
     /// <summary>Of all trays together. A group is one large slice or many small ones, and takes their memory and their pieces'.</summary>
     private const int GroupsAtOnce = 4;
 
+    /// <summary>A group takes about two flushes: the first begins before all have arrived.</summary>
+    private const int GroupSlicesMax = 128;
+
     private readonly SemaphoreSlim _slots = new(GroupsAtOnce);
+    private readonly Lock _gate = new();
     private long _movedBytes;
 
     /// <summary>Content that was read and stored again.</summary>
@@ -29,31 +33,43 @@ internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, He
     /// <inheritdoc cref="ITraySite.FillAsync"/>
     public async Task RunAsync(IReadOnlyList<(SliceRef Slice, ImmutableArray<Shard> Shards)> missing, CancellationToken cancellation)
     {
-        // Small slices are written together, so that they share a flush.
-        var together = (pace.IsLimited ? CopyWindow.SlicesMin : CopyWindow.SlicesMax) / GroupsAtOnce;
-        var groups = missing.GroupBy(one => one.Slice.Length < CopyWindow.SmallBytes, one => new Part(one.Slice, one.Shards))
-            .SelectMany(alike => alike.Chunk(alike.Key ? together : 1)).ToList();
-        var (next, hasFailed) = (-1, false);
+        var parts = new Queue<Part>(missing.Select(one => new Part(one.Slice, one.Shards)).OrderBy(part => part.IsSmall));
         await Task.WhenAll(Enumerable.Range(0, GroupsAtOnce).Select(async _ =>
         {
-            while (!Volatile.Read(ref hasFailed) && Interlocked.Increment(ref next) is var at && at < groups.Count)
+            while (TakeGroup(parts) is { Count: > 0 } group)
             {
-                if (await CopyInTurnAsync(groups[at], cancellation) is not { } problem) continue;
-
+                if (await CopyInTurnAsync(group, cancellation) is not { } problem) continue;
                 Problem = problem;
-                Volatile.Write(ref hasFailed, true);
+                lock (_gate) parts.Clear();
             }
         }));
     }
 
     public void Dispose() => _slots.Dispose();
 
-    private async Task<string?> CopyInTurnAsync(Part[] group, CancellationToken cancellation)
+    // Small slices are written together, so that they share a flush. They are the last in the queue.
+    private List<Part> TakeGroup(Queue<Part> parts)
+    {
+        var (together, bytes) = (pace.IsLimited ? CopyWindow.SlicesMin / GroupsAtOnce : GroupSlicesMax, 0);
+        var group = new List<Part>();
+        lock (_gate)
+        {
+            while (group.Count < together && parts.TryPeek(out var part) && (bytes += part.Slice.Length) <= SliceLimits.BytesMax)
+            {
+                group.Add(parts.Dequeue());
+                if (!part.IsSmall) break;
+            }
+        }
+
+        return group;
+    }
+
+    private async Task<string?> CopyInTurnAsync(List<Part> group, CancellationToken cancellation)
     {
         await _slots.WaitAsync(cancellation);
         try
         {
-            var needed = Array.FindAll(group, IsNeeded);
+            var needed = group.FindAll(IsNeeded);
             var began = await pace.BeginAsync(needed.Sum(one => one.Slice.Length), cancellation);
             var fetched = await Task.WhenAll(
                 needed.Select(async one => await recovered.Slices.Fetch.FetchAsync(one.Slice, 0, one.Slice.Length, null, cancellation)));
@@ -101,5 +117,8 @@ internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, He
         return $"{shard.Node} is full";
     }
 
-    private readonly record struct Part(SliceRef Slice, ImmutableArray<Shard> Shards);
+    private readonly record struct Part(SliceRef Slice, ImmutableArray<Shard> Shards)
+    {
+        public bool IsSmall => Slice.Length < CopyWindow.SmallBytes;
+    }
 }
