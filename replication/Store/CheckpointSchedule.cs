@@ -1,5 +1,6 @@
 using Gateway.Replication.Journal;
 using Gateway.Replication.Rows;
+using Gateway.Replication.Slices;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Store;
@@ -118,6 +119,15 @@ internal sealed class CheckpointSchedule(
     public void Doubt(ulong index)
     {
         lock (_gate) Volatile.Write(ref _doubtedThrough, Math.Max(_doubtedThrough, index));
+    }
+
+    /// <summary>Has a checkpoint replaced that needs this slice. Otherwise deltas could build on it for years. Any thread.</summary>
+    public void NoteLost(SliceId slice)
+    {
+        foreach (var kept in (ReadOnlySpan<Checkpoint?>)[_beforeLast, _last])
+        {
+            if (kept is not null && kept.AllSlices.Any(one => one.Id == slice)) Doubt(kept.BaseIndex);
+        }
     }
 
     /// <summary>Cancels a running checkpoint and starts no more.</summary>

@@ -143,6 +143,9 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
     /// <inheritdoc cref="CheckpointSchedule.Doubt"/>
     internal void DoubtCheckpoints(ulong index) => _checkpoints.Doubt(index);
 
+    /// <inheritdoc cref="CheckpointSchedule.NoteLost"/>
+    internal void NoteLost(SliceId slice) => _checkpoints.NoteLost(slice);
+
     public async ValueTask DisposeAsync()
     {
         _checkpoints.Stop();

@@ -29,6 +29,9 @@ internal sealed class SliceFetch(
     /// <summary>False when another gateway may own the volume. It may have moved a slice that seems to be lost.</summary>
     public Func<bool> IsOwner { get; set; } = () => true;
 
+    /// <summary>Called with a slice that is damaged, or on lost nodes, beyond repair. Must not block.</summary>
+    public Action<SliceId> Lost { get; set; } = _ => { };
+
     /// <summary>Fetches whole blocks. The caller must release the run.</summary>
     /// <param name="except">A node that is not asked, because its copy is to be replaced.</param>
     public ValueTask<(StoreOutcome Outcome, CachedRun? Run)> FetchAsync(
@@ -79,7 +82,9 @@ internal sealed class SliceFetch(
             if (run is not null) return (StoreOutcome.Ok, run);
 
             var isSame = nodes == peers.Layout.NodesOf(wanted.Slice.Id);
-            certain |= wanted.IsForReader && NeedsLostNodes(nodes);
+            var isGone = NeedsLostNodes(nodes);
+            if (isSame && (certain || isGone)) Lost(wanted.Slice.Id);
+            certain |= wanted.IsForReader && isGone;
             if (certain && isSame) return (IsOwner() ? StoreOutcome.Damaged : StoreOutcome.Unavailable, null);
             if (time.GetElapsedTime(began) > GiveUpAfter) return (StoreOutcome.Unavailable, null);
 

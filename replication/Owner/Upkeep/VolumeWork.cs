@@ -65,6 +65,7 @@ internal sealed class VolumeWork : IAsyncDisposable
     public void Start(Func<CancellationToken, Task> change, Func<CancellationToken, Task> history, Func<CancellationToken, Task> trays)
     {
         Slices.MissedDiscard = Sweep;
+        Slices.Fetch.Lost = _recovered.Store.NoteLost;
 
         // Comparing the inventories of a hundred nodes at once would keep the gateway from its waiting clients for a second.
         foreach (var (at, peer) in _peers.Holders.Index()) Serve(peer, at < NodesAtOnce ? TimeSpan.Zero : at * NodeStagger);

@@ -128,6 +128,30 @@ public sealed class LayeredCheckpointTests
         Assert.That(TestCluster.Get((await cluster.OpenAsync()).Store, "row1"), Is.EqualTo(new byte[] { 3 }));
     }
 
+    [Test]
+    public async Task A_base_of_which_scrub_finds_no_intact_copy_is_replaced([Values(1, 3)] int nodes)
+    {
+        await using var cluster = new TestCluster(nodes);
+        await cluster.StartNodesAsync();
+        var host = await cluster.OpenAsync(options => options with { Store = Options, AllowDeltasAsync = _ => Task.FromResult(true) });
+        byte[] value = [.. "a row of the base"u8, .. new byte[50_000]];
+        await TestCluster.PutAsync(host.Store, "row", value);
+        for (var round = 0; round < 4; round++) await TestCluster.UntilAsync(host.CheckpointAsync, "a checkpoint is written");
+        await TestCluster.UntilAsync(async () => (await host.VerifyAsync(null, default)).Clean, "all nodes have them");
+        var damaged = OldestBase();
+
+        foreach (var node in cluster.Nodes) NodeFiles.FlipInside(node.DataDirectory, value, "slices-*");
+        await host.ScrubAsync(default);
+
+        await TestCluster.UntilAsync(() => OldestBase() > damaged, "the base is replaced");
+
+        ulong OldestBase()
+        {
+            using var rows = host.Store.OpenSnapshot();
+            return Checkpoint.ReadAll(rows).Min(kept => kept.BaseIndex);
+        }
+    }
+
     private static async Task<Volume> StartAsync(int count, VolumeStoreOptions? options = null)
     {
         var volume = await Volume.StartAsync(options ?? Options, time: new ManualTime());
