@@ -87,6 +87,25 @@ internal sealed class OwedSlices(int perNodeMax = ReplicationOptions.DefaultOwed
         }
     }
 
+    /// <summary>Only counts these slices, until a comparison finds them again. It would miss damaged copies, so those stay.</summary>
+    /// <returns>True if that has made room.</returns>
+    public bool Postpone(NodePeer peer, IEnumerable<SliceId> slices)
+    {
+        lock (_gate)
+        {
+            var ledger = LedgerOf(peer);
+            var before = ledger.Owed.Count;
+            foreach (var slice in slices)
+            {
+                if (!ledger.Owed.TryGetValue(slice, out var owed) || owed.Damaged) continue;
+                Remove(peer, slice);
+                ledger.Refused += new SliceTally(1, owed.Slice.Length);
+            }
+
+            return ledger.Owed.Count < before;
+        }
+    }
+
     /// <summary>Removes slices that were deleted from the ledgers of all nodes.</summary>
     public void Forget(ReadOnlySpan<SliceId> slices)
     {

@@ -27,6 +27,7 @@ internal sealed class NodeHeal(
     private static readonly TimeSpan Gather = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Postponement = TimeSpan.FromHours(1);
 
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
@@ -34,6 +35,7 @@ internal sealed class NodeHeal(
     private readonly CopyWindow _window = new();
     private NodeComparison? _comparison;
     private SliceId _lastTried;
+    private long? _postponedAt;
     private long _begun;
     private long _ended;
     private long _doubts;
@@ -49,6 +51,9 @@ internal sealed class NodeHeal(
     public bool IsChecked => Interlocked.Read(ref _checkedDoubts) == Interlocked.Read(ref _doubts);
 
     private bool HasNewDoubt => _begunDoubts != Interlocked.Read(ref _doubts);
+
+    /// <summary>While the unreadable slices in the ledger stay there, another comparison would only postpone the same ones.</summary>
+    private bool IsPostponing => _postponedAt is { } at && time.GetElapsedTime(at) < Postponement && owed.BytesOf(peer) > 0;
 
     public void Wake() => _wake.Writer.TryWrite(true);
 
@@ -78,15 +83,19 @@ internal sealed class NodeHeal(
 
     private async Task<bool> CopyAsync(CancellationToken cancellation)
     {
-        (_lastTried, var hasAdvanced) = await copying.CopyAsync(peer, _lastTried, _window, cancellation);
+        (_lastTried, var hasAdvanced, var unread) = await copying.CopyAsync(peer, _lastTried, _window, cancellation);
         if (hasAdvanced && owed.CountOf(peer) == 0) Log.Healed(logger, peer.Node, copying.Slices);
-        return hasAdvanced;
+
+        // Lost slices would fill the ledger, and keep the node from those behind them.
+        if (_comparison is not { CanContinue: false } || !owed.Postpone(peer, unread)) return hasAdvanced;
+        _postponedAt = time.GetTimestamp();
+        return true;
     }
 
     // Returns true if it has compared anything.
     private async Task<bool> CompareAsync(CancellationToken cancellation)
     {
-        if (HasNewDoubt || _comparison is null && owed.HasOverflowed(peer)) BeginComparison();
+        if (HasNewDoubt || _comparison is null && owed.HasOverflowed(peer) && !IsPostponing) BeginComparison();
         if (_comparison is not { } comparison) return false;
 
         var (began, wasCounted, pages) = (time.GetTimestamp(), comparison.IsCounted, 0);

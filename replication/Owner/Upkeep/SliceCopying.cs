@@ -21,23 +21,23 @@ internal sealed class SliceCopying(
     public long Bytes => Interlocked.Read(ref _bytes);
 
     /// <summary>Copies the next owed slices of a node at once. Those that cannot be copied now stay in the ledger.</summary>
-    /// <returns>The last slice that was tried, and whether any has left the ledger.</returns>
-    public async Task<(SliceId Last, bool HasAdvanced)> CopyAsync(
+    /// <returns>The last slice that was tried, whether any has left the ledger, and those that could not be read.</returns>
+    public async Task<(SliceId Last, bool HasAdvanced, SliceId[] Unread)> CopyAsync(
         NodePeer peer, SliceId after, CopyWindow window, CancellationToken cancellation)
     {
         var nodes = Interlocked.Increment(ref _nodes);
         try
         {
             var batch = window.Take(owed.Peek(peer, CopyWindow.SlicesMax, after), pace.IsLimited, nodes);
-            if (batch.Count == 0) return (default, false);
+            if (batch.Count == 0) return (default, false, []);
 
             var needed = DropNeedless(peer, batch);
             var began = await pace.BeginAsync(needed.Sum(one => one.Slice.Length), cancellation);
-            await Task.WhenAll(GroupSmall(needed).Select(group => CopyTogetherAsync(peer, group, cancellation)));
+            var unread = await Task.WhenAll(GroupSmall(needed).Select(group => CopyTogetherAsync(peer, [.. group], cancellation)));
             var left = needed.Count(one => owed.Owes(peer, one.Slice.Id));
             window.Note(needed, isCopied: left == 0, time.GetElapsedTime(began));
             await pace.RestAsync(began, cancellation);
-            return (batch[^1].Slice.Id, left < batch.Count);
+            return (batch[^1].Slice.Id, left < batch.Count, [.. unread.SelectMany(ids => ids).Where(id => owed.Owes(peer, id))]);
         }
         finally
         {
@@ -58,10 +58,12 @@ internal sealed class SliceCopying(
     private static IEnumerable<IEnumerable<OwedSlice>> GroupSmall(List<OwedSlice> slices) =>
         slices.GroupBy(one => one.Slice.Length < CopyWindow.SmallBytes ? default : one.Slice.Id);
 
-    private async Task CopyTogetherAsync(NodePeer peer, IEnumerable<OwedSlice> slices, CancellationToken cancellation)
+    // Returns those for which it had nothing to deliver.
+    private async Task<IEnumerable<SliceId>> CopyTogetherAsync(NodePeer peer, List<OwedSlice> slices, CancellationToken cancellation)
     {
         var fetched = await Task.WhenAll(slices.Select(one => FetchAsync(peer, one, cancellation)));
         await Task.WhenAll(fetched.OfType<Fetched>().Select(one => DeliverAsync(peer, one, cancellation)));
+        return slices.Where((_, at) => fetched[at] is null).Select(one => one.Slice.Id);
     }
 
     // Null if there is nothing to deliver.

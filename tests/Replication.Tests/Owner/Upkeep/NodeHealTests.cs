@@ -37,6 +37,28 @@ public sealed class NodeHealTests
         await VerifyAsync(host);
     }
 
+    [Test, Category("Slow")]
+    public async Task More_lost_slices_than_the_ledger_holds_do_not_stop_a_refill()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartNodesAsync();
+        var host = await OpenAsync(cluster, 3);
+        await WriteAsync(host, 2 * Ledger);
+        await host.StopAsync();
+        foreach (var node in cluster.Nodes)
+        {
+            await node.StopAsync();
+            foreach (var file in Directory.GetFiles(node.DataDirectory, "slices-*")) File.Delete(file);
+            if (node != cluster[2]) await node.StartAsync();
+        }
+
+        host = await OpenAsync(cluster, 3);
+        await WriteAsync(host, 3 * Ledger);
+        await cluster[2].StartAsync();
+
+        await TestCluster.UntilAsync(() => host.Status.Nodes[2] is { SliceCount: 3 * Ledger, OwedSlices: >= 2 * Ledger }, "it has the others, and the lost ones stay owed");
+    }
+
     [Test]
     public async Task A_node_that_is_away_is_owed_more_than_its_ledger_holds()
     {
