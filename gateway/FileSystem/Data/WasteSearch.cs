@@ -12,14 +12,19 @@ internal sealed class WasteSearch(IVolumeStore store, int extentsPerRound)
 {
     private const byte Version = 1;
 
-    private bool _hasEnded;
+    /// <summary>Heal and scrub take a commit for the work of a client, and slow down.</summary>
+    private const int RoundsPerSave = 256;
+
+    private byte[]? _next;
+    private int _rounds;
 
     public async Task RunRoundAsync(CancellationToken cancellation)
     {
-        if (_hasEnded) return;
+        if (_next is []) return;
         var (files, next, hasRow) = await Task.Run(ReadPage, cancellation);
-        var step = new Step(files, hasRow || files.Count > 0 || next is not [] ? [Version, .. next] : null);
-        _hasEnded = (step.IsEmpty || await store.ExecuteAsync(step, cancellation) == StoreOutcome.Ok) && next is [];
+        var saves = files.Count > 0 || (next is [] ? hasRow : _rounds % RoundsPerSave == 0);
+        if (saves && await store.ExecuteAsync(new Step(files, [Version, .. next]), cancellation) != StoreOutcome.Ok) return;
+        (_next, _rounds) = (next, _rounds + 1);
     }
 
     // The next key is empty at the end.
@@ -30,7 +35,8 @@ internal sealed class WasteSearch(IVolumeStore store, int extentsPerRound)
         if (row is [_]) return ([], [], false);
         using var cursor = rows.OpenCursor();
         var (files, left) = (new HashSet<ulong>(), extentsPerRound);
-        for (var more = cursor.Seek(hasRow ? row[1..] : [RowKeys.ExtentPrefix]); more && cursor.Key[0] == RowKeys.ExtentPrefix; left--)
+        var first = _next ?? (hasRow ? row[1..].ToArray() : [RowKeys.ExtentPrefix]);
+        for (var more = cursor.Seek(first); more && cursor.Key[0] == RowKeys.ExtentPrefix; left--)
         {
             if (left == 0) return (files, cursor.Key.ToArray(), hasRow);
             var (file, extent) = (RowKeys.FirstNumber(cursor.Key), Extent.Read((long)RowKeys.SecondNumber(cursor.Key), cursor.Value));
@@ -41,10 +47,8 @@ internal sealed class WasteSearch(IVolumeStore store, int extentsPerRound)
         return (files, [], hasRow);
     }
 
-    private sealed class Step(HashSet<ulong> files, byte[]? position) : Mutation
+    private sealed class Step(HashSet<ulong> files, byte[] position) : Mutation
     {
-        public bool IsEmpty => files.Count == 0 && position is null;
-
         public override void Execute(MutationContext context)
         {
             foreach (var file in files)
@@ -52,7 +56,7 @@ internal sealed class WasteSearch(IVolumeStore store, int extentsPerRound)
                 if (InodeRows.TryGet(context, file, out var inode)) Churn.MakeDue(context, file, inode);
             }
 
-            if (position is not null) context.Put(RowKeys.WasteSearch, position);
+            context.Put(RowKeys.WasteSearch, position);
         }
     }
 }

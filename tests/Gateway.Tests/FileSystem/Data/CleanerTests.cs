@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Data;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
@@ -204,6 +205,21 @@ public sealed class CleanerTests : HistoryFixture
         await RunRoundAsync();
         Assert.That(UsedBytes(), Is.EqualTo(17 * MiB));
         await CheckAsync(_file);
+    }
+
+    [Test]
+    public async Task ASearchThatFindsNothingCommitsOnlyAtItsStartAndEnd()
+    {
+        await MakeAsync(40 * MiB);
+        var (search, commits) = (new WasteSearch(Store, extentsPerRound: 1), 0);
+        Store.Interfere = call =>
+        {
+            if (call == StoreCall.Execute) commits++;
+            return null;
+        };
+
+        for (var round = 0; round < 50; round++) await search.RunRoundAsync(default);
+        Assert.That(commits, Is.EqualTo(2));
     }
 
     [Test]
