@@ -5,7 +5,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.History;
 
 /// <summary>Deletes the tombstones and former names that neither the window nor a snapshot needs. Not thread-safe.</summary>
-internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
+/// <param name="holdersMax">So many last inodes of needed names are remembered. If there are more, any inode counts as one.</param>
+internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock, int holdersMax = 1 << 18)
 {
     private const int RowsPerPage = 1000;
 
@@ -75,8 +76,9 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
             var page = ReadPage(kind, floor, ref next);
 
             // Any directory may be the last parent of a file in a snapshot.
+            var keepsAny = holders.Count == holdersMax;
             if (kind == RowKeys.TombstonePrefix && snapshots is [var oldest, ..])
-                page.RemoveAll(row => holders.Contains(row.Inode) || (row.IsDirectory && oldest.Number < row.Gone));
+                page.RemoveAll(row => holders.Contains(row.Inode) || ((row.IsDirectory || keepsAny) && oldest.Number < row.Gone));
             if (stopping.IsCancellationRequested || !TryKeepForSnapshots(page, snapshots, holders)) return false;
             if (page.Count > 0 && await store.ExecuteAsync(new Removal(page), CancellationToken.None) != StoreOutcome.Ok) return false;
             _keptRows -= page.Count;
@@ -119,7 +121,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
                 var isName = row.Key[0] == RowKeys.FormerNamePrefix;
                 var isNeeded = snapshot.Number < row.Gone
                     && rows.TryGet([isName ? RowKeys.NamePrefix : RowKeys.InodePrefix, .. row.Key.AsSpan(1)], out _);
-                if (isNeeded && isName) holders.Add(row.Inode);
+                if (isNeeded && isName && holders.Count < holdersMax) holders.Add(row.Inode);
                 return isNeeded;
             });
         }

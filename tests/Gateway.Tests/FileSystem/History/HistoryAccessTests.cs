@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
@@ -152,6 +153,11 @@ public sealed class HistoryAccessTests : HistoryFixture
         var snapshot = Tree.History.Find(Bytes("kept"))!;
         Assert.That(await ReadStatusAsync(snapshot, _file, Alice), Is.EqualTo(FileStatus.AccessDenied));
         Assert.That(CountTombstones(), Is.EqualTo(3), "The file, its name, and the file that had the name last.");
+
+        var forgetful = new TombstoneSweep(Store, Clock, holdersMax: 0);
+        await PassWindowAsync();
+        await forgetful.RunAsync(default);
+        Assert.That(CountTombstones(), Is.EqualTo(3));
 
         await Tree.History.Snapshots.DeleteAsync("kept");
         await PassWindowAsync();
