@@ -102,6 +102,8 @@ internal sealed class VolumeTail : IAsyncDisposable
     /// <summary>How long a member has not answered, although its link may still be open. Zero for other nodes.</summary>
     public TimeSpan SinceAnswer(string node)
     {
+        // The nodes are not asked then.
+        if (_copy.IsRestoring) return TimeSpan.Zero;
         for (var place = 0; place < _nodes.Count; place++)
         {
             if (_nodes[place].Node != node) continue;

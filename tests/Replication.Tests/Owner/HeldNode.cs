@@ -50,9 +50,14 @@ internal sealed class HeldNode(INodeRequests inner) : INodeRequests
             : await inner.WriteSliceAsync(request, data, cancellation);
     }
 
-    public ValueTask<ReadSliceReply> ReadSliceAsync(
-        ReadSliceRequest request, Memory<byte> destination, CancellationToken cancellation) =>
-        inner.ReadSliceAsync(request, destination, cancellation);
+    /// <summary>Reads of slices wait for it.</summary>
+    public Task Reading { get; init; } = Task.CompletedTask;
+
+    public async ValueTask<ReadSliceReply> ReadSliceAsync(ReadSliceRequest request, Memory<byte> destination, CancellationToken cancellation)
+    {
+        await Reading.WaitAsync(cancellation);
+        return await inner.ReadSliceAsync(request, destination, cancellation);
+    }
 
     public async ValueTask<DiscardSlicesReply> DiscardSlicesAsync(DiscardSlicesRequest request, CancellationToken cancellation)
     {

@@ -425,6 +425,14 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
     [Test]
     public async Task A_standby_that_was_away_while_the_journal_was_trimmed_restores_a_checkpoint()
     {
+        var reading = new TaskCompletionSource();
+        foreach (var node in _cluster.Nodes)
+        {
+            await node.StopAsync();
+            node.Through = requests => new HeldNode(requests) { Reading = reading.Task };
+            await node.StartAsync();
+        }
+
         var (owner, standby) = await StartTwoAsync();
         await standby.Lifecycle.StopAsync();
         var host = owner.Server.Serving!;
@@ -439,6 +447,9 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
 
         var back = Add("gw3");
         back.Start();
+        await TestCluster.UntilAsync(() => back.Status.BehindMilliseconds > 3500, "the restore lasts");
+        Assert.That(back.Status.Nodes.Select(node => node.State), Has.None.EqualTo("silent"));
+        reading.SetResult();
         await CaughtUpAsync(back, owner);
         Assert.That(owner.Status.CheckpointIndex, Is.GreaterThan(0));
         Assert.That(back.Status.Role, Is.EqualTo("standby"));
