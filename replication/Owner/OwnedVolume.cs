@@ -250,6 +250,7 @@ public sealed class OwnedVolume : IAsyncDisposable
         site.Peers.UseTrays(site.Rows);
         recovered.Slices.Fetch.IsOwner = () => owner.LeaseValid;
         await Task.WhenAny(asked, Task.Delay(SpaceTimeout, site.Time, cancellation));
+        recovered.Slices.KnownSpace.AssumeFromFirstReports();
         return new OwnedVolume(site, recovered, housekeeping);
     }
 
@@ -270,7 +271,7 @@ public sealed class OwnedVolume : IAsyncDisposable
     {
         var damaged = _site.Rows!.Damaged;
         var first = await Task.WhenAny(_recovered.Store.Stopped, _work.Failed, damaged);
-        if (first == damaged) Log.RowsDamaged(_logger, _site.Options.Volume, (await damaged).Message);
+        if (damaged.IsCompleted) Log.RowsDamaged(_logger, _site.Options.Volume, (await damaged).Message);
         var reason = first == _recovered.Store.Stopped ? await _recovered.Store.Stopped : JournalStop.Broken;
         if (reason == JournalStop.Broken) await _owner.DisposeAsync();
         _stopped.TrySetResult(reason);

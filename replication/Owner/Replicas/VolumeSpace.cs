@@ -69,11 +69,26 @@ internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, StorageSur
     {
         var writtenBytes = writes.WrittenBytes;
         await ask();
-        var space = peers.Record.Layout is { } layout ? survey.FindSpace(layout) : NodeSpace.Decide(peers, owed);
-        if (space is { } content) Volatile.Write(ref _reported, new Reported(content.ForClients, content, writtenBytes));
+        if (Find() is { } content) Volatile.Write(ref _reported, new Reported(content.ForClients, content, writtenBytes));
     }
 
-    private long TakenSince(Reported reported) => writes.WrittenBytes - reported.WrittenBytes + ReservedBytes();
+    /// <summary>
+    /// For a takeover, where the first update waits for a dead node. Shows what the others have reported, if that is ample. It still
+    /// counts as assumed: a node that is only slow may have more, so no history is deleted because of it.
+    /// </summary>
+    public void AssumeFromFirstReports()
+    {
+        if (Volatile.Read(ref _reported) is not { Content: null } assumed || Find()?.ForClients is not { } space) return;
+        var left = space.AvailableBytes - ReservedBytes();
+        if (left > UnknownBytes)
+            Interlocked.CompareExchange(ref _reported, assumed with { Space = new StoreSpace(space.TotalBytes, left, left) }, assumed);
+    }
+
+    private ContentSpace? Find() => peers.Record.Layout is { } layout ? survey.FindSpace(layout) : NodeSpace.Decide(peers, owed);
+
+    // The checkpoint of a large volume alone exceeds what is assumed.
+    private long TakenSince(Reported reported) =>
+        writes.WrittenBytes - reported.WrittenBytes + (reported.Content is null ? 0 : ReservedBytes());
 
     private sealed record Reported(StoreSpace Space, ContentSpace? Content, long WrittenBytes);
 }

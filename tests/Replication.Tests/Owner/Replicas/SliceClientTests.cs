@@ -82,6 +82,24 @@ public sealed class SliceClientTests(LinkKind kind)
         _listeners.Clear();
     }
 
+    [TestCase(0, 100, 1)]
+    [TestCase(2, 100, 95)]
+    [TestCase(2, 3, 1)]
+    public async Task A_volume_with_large_checkpoints_is_not_full_before_all_nodes_have_reported(int reports, long freeGibibytes, long shown)
+    {
+        _client.KnownSpace.ReservedBytes = () => 5L << 30;
+        foreach (var peer in _peers.Take(reports))
+        {
+            peer.Condition = await peer.ConditionAsync(Guid.Empty, default);
+            peer.FreeSpace = new NodeFreeSpace(Guid.Empty, freeGibibytes << 30, 0);
+        }
+
+        _client.KnownSpace.AssumeFromFirstReports();
+
+        Assert.That(_client.Space.AvailableBytes, Is.EqualTo(shown << 30).Within(2).Percent);
+        Assert.That(_client.ContentSpace, Is.Null);
+    }
+
     [Test]
     public async Task A_hung_node_stalls_nobody_and_holds_no_more_than_its_bound()
     {
