@@ -24,7 +24,10 @@ internal readonly record struct MemoryPlan(long Bytes)
     private const long SmallIndexBytes = 32 << 20;
 
     /// <summary>An eighth of the machine's or container's memory.</summary>
-    public static MemoryPlan Default { get; } = new(Math.Max(LeastBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8));
+    public static MemoryPlan Default { get; } = new(Math.Max(LeastBytes, AvailableBytes / 8));
+
+    /// <summary>What the machine or container lets the process have.</summary>
+    public static long AvailableBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     private long MoreBytes => Bytes - LeastBytes;
 

@@ -181,6 +181,8 @@ public sealed class LinuxDisk : IDisk, IDisposable
         {
             foreach (var level in missing)
             {
+                if (new FileInfo(level).LinkTarget is { } target && !Directory.Exists(level))
+                    throw new IOException($"{level} is a link to {target}, which is missing. Is its disk mounted?");
                 Directory.CreateDirectory(level, mode);
                 using (var made = OpenHandle(level, Libc.ReadOnly | Libc.Directory | Libc.CloseOnExec))
                 {

@@ -57,8 +57,8 @@ internal static partial class Log
         "The rows of volume {Volume} on this gateway are damaged and will be rebuilt from the nodes. {Cause}")]
     public static partial void RowsDamaged(ILogger logger, string volume, string cause);
 
-    [LoggerMessage(3116, LogLevel.Information, "Volume {Volume}: rebuilding the rows from the nodes, because {Reason}.")]
-    public static partial void RebuildingAtStart(ILogger logger, string volume, string reason);
+    [LoggerMessage(EventId = 3116, Message = "Volume {Volume}: rebuilding the rows from the nodes, because {Reason}.")]
+    public static partial void RebuildingAtStart(ILogger logger, LogLevel level, string volume, string reason);
 
     [LoggerMessage(3130, LogLevel.Warning,
         "Snapshots of an earlier version may have lost content ({Count}, from {Oldest} on). They keep what is left. Run nasgate verify.")]

@@ -177,8 +177,9 @@ internal sealed class VolumeSite : IAsyncDisposable
     {
         var rows = LmdbRowStore.Open(Options.RowsDirectory, Options.Rows with { Time = Time });
         if (rows.HasFoundDamage) _damage = new RowDamage(Time.GetUtcNow(), IsKept: false);
+        var level = rows.DiscardReason is null ? LogLevel.Information : LogLevel.Warning;
         if (rows.Applied.Index == 0 && Record.Epoch > 0)
-            Log.RebuildingAtStart(_logger, Options.Volume, rows.DiscardReason ?? "this gateway has none");
+            Log.RebuildingAtStart(_logger, level, Options.Volume, rows.DiscardReason ?? "this gateway has none");
 
         return rows;
     }

@@ -1,6 +1,7 @@
 using Gateway.Administration.Operations.Sharing;
 using Gateway.Identity.Users;
 using Gateway.Replication.Control;
+using Gateway.Replication.Rows;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.Logging;
@@ -34,6 +35,8 @@ internal static partial class Problems
             OperationException refusal => ApiException.Of(refusal),
             StartException => new ApiException(409, error.Message),
             ControlPlaneException or IOException => new ApiException(503, error.Message),
+            LmdbException { IsDamage: true } =>
+                new ApiException(503, "the gateway's copy of the metadata is damaged, and is rebuilt from the nodes", "try again"),
             ObjectDisposedException => new ApiException(503, "the volume has just left this gateway; try again"),
             _ => null,
         };

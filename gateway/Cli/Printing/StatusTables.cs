@@ -89,6 +89,8 @@ internal static class StatusTables
         foreach (var view in views)
         {
             if (view.Obstacle is { } obstacle) console.Print($"  [yellow]gateway {view.Gateway} {obstacle}[/]");
+            var finder = views.Count > 1 ? $"gateway {view.Gateway}" : "the gateway";
+            if (view.RowDamage is { At: var at }) console.Print($"  [yellow]{finder} found its copy of the metadata damaged at {at:u}[/]");
             if (view.Role != "standby" || volume.Waits.Length > 0) continue;
 
             console.Print($"  gateway {view.Gateway} is a standby, {view.BehindEntries} entries behind");

@@ -78,6 +78,8 @@ internal sealed class GatewayProcess
     {
         var began = options.Process.Time.GetTimestamp();
         Log.Starting(host.Logger, "gateway", options.Process.DataDirectory, $"{options.Listen}:{options.NfsPort}");
+        if (options.Memory.Bytes > Math.Max(MemoryPlan.LeastBytes, MemoryPlan.AvailableBytes))
+            Log.TooMuchMemory(host.Logger, options.Memory.Bytes >> 20, MemoryPlan.AvailableBytes >> 20);
         var process = new GatewayProcess(host, options, setup);
         var early = process.AddEarlyParts();
 

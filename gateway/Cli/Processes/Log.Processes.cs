@@ -37,4 +37,7 @@ internal static partial class Log
 
     [LoggerMessage(43, LogLevel.Warning, "Cannot notify systemd through NOTIFY_SOCKET: {Cause}")]
     public static partial void NotNotified(ILogger logger, string cause);
+
+    [LoggerMessage(44, LogLevel.Warning, "--memory is {Wanted} MiB, but only {Available} MiB are available. The process may be killed.")]
+    public static partial void TooMuchMemory(ILogger logger, long wanted, long available);
 }

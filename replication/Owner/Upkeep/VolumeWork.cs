@@ -155,6 +155,11 @@ internal sealed class VolumeWork : IAsyncDisposable
         {
             // The volume stops, or the node has left.
         }
+        catch (LmdbException failure) when (failure.IsDamage)
+        {
+            // The rows have reported it.
+            _failed.TrySetResult();
+        }
 #pragma warning disable CA1031 // Any failure ends the background work, and the volume stops.
         catch (Exception failure)
 #pragma warning restore CA1031
