@@ -96,7 +96,7 @@ public sealed class SliceClientTests(LinkKind kind)
 
         _client.KnownSpace.AssumeFromFirstReports();
 
-        Assert.That(_client.Space.AvailableBytes, Is.EqualTo(shown << 30).Within(2).Percent);
+        Assert.That(_client.Space.AvailableBytes / (double)(shown << 30), Is.InRange(0.98, 1.0));
         Assert.That(_client.ContentSpace, Is.Null);
     }
 
@@ -262,7 +262,7 @@ public sealed class SliceClientTests(LinkKind kind)
         _client.Discard([slice.Id]);
         foreach (var node in _nodes) node.Slices.Clear();
         _owed.Add(_peers[0], slice);
-        Assert.That(await Copying().CopyAsync(_peers[0], default, new CopyWindow(), default), Is.EqualTo((slice.Id, true)));
+        Assert.That(await Copying().CopyAsync(_peers[0], default, new CopyWindow(), default), Is.EqualTo((slice.Id, true, Array.Empty<SliceId>())));
         Assert.That(_peers.Select(_owed.CountOf), Is.All.Zero);
     }
 
@@ -273,7 +273,7 @@ public sealed class SliceClientTests(LinkKind kind)
         await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.ContainsKey(slice.Id)), "all have it");
         _nodes[0].Slices.Clear();
         _owed.Add(_peers[0], slice);
-        Assert.That(await Copying().CopyAsync(_peers[0], default, new CopyWindow(), default), Is.EqualTo((slice.Id, true)));
+        Assert.That(await Copying().CopyAsync(_peers[0], default, new CopyWindow(), default), Is.EqualTo((slice.Id, true, Array.Empty<SliceId>())));
         Assert.That(_nodes[0].Slices.ContainsKey(slice.Id));
         Assert.That(_peers.Select(_owed.CountOf), Is.All.Zero);
     }

@@ -87,7 +87,7 @@ public sealed class LayeredCheckpointTests
 
         Checkpoint?[] tries = [await CheckpointAsync(volume), await CheckpointAsync(volume), await CheckpointAsync(volume)];
 
-        Assert.That(tries.Select(manifest => manifest?.Layers.Count), Is.EqualTo(new int?[] { null, null, 1 }));
+        Assert.That(tries.Select(manifest => manifest?.Layers.Count ?? 0), Is.EqualTo([0, 0, 1]));
         await AssertRestoresAsync(volume, tries[^1]!);
     }
 
