@@ -50,7 +50,6 @@ internal sealed class NodeReads(VolumeEpoch volume, OwedSlices owed, BlockChecks
         // on its disk is good.
         if (asked.Found == Found.Damaged) asked = await AskAsync(peer, slice.Id, stored, start, length, isChecked: true, cancellation);
         if (asked.Found == Found.Good) peer.Latency.Note(sentAt);
-        if (asked.Found is Found.Damaged) peer.CountDamage();
         if (asked.Found is Found.Damaged or Found.Absent) owed.Add(peer, slice, asked.Found == Found.Damaged);
         return asked;
     }

@@ -54,12 +54,14 @@ internal sealed class OwedSlices(int perNodeMax = ReplicationOptions.DefaultOwed
     /// <summary>Called with the node for which a slice was added. Must not block.</summary>
     public Action<NodePeer>? Added { get; set; }
 
+    /// <summary>Counts a damaged copy once, however many reads and checks meet it before its repair.</summary>
     public void Add(NodePeer peer, SliceRef slice, bool damaged = false, bool recorded = false)
     {
         lock (_gate)
         {
             var ledger = LedgerOf(peer);
             var known = ledger.Owed.TryGetValue(slice.Id, out var before);
+            if (damaged && !before.Damaged) peer.CountDamage();
             if (ledger.Owed.Count >= PerNodeMax && !known)
             {
                 ledger.Refused += new SliceTally(1, slice.Length);

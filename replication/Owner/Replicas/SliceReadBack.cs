@@ -53,7 +53,6 @@ internal sealed class SliceReadBack(VolumeEpoch volume, VolumePeers peers, OwedS
 
     private void Owe(NodePeer peer, SliceRef slice, bool isDamaged)
     {
-        if (isDamaged && !owed.Owes(peer, slice.Id)) peer.CountDamage();
         owed.Add(peer, slice, isDamaged);
     }
 }

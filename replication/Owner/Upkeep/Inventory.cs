@@ -72,7 +72,6 @@ internal sealed class Inventory(RecoveredVolume recovered, VolumePeers peers)
         for (var at = 0; at < copies.Length; at++)
         {
             if (copies[at].Outcome != NodeOutcome.Damaged) continue;
-            peer.CountDamage();
             recovered.Owed.Add(peer, missing[at], damaged: true);
         }
 

@@ -134,7 +134,6 @@ internal sealed class Scrub(
             // Nothing refers to this slice. It is deleted with the other orphans.
             if (!SystemRows.TryFindLiveSlice(snapshot, id, out var slice)) continue;
             if (peers.Layout.NodesOf(id) is var nodes && (!nodes.Contains(peer) || nodes.ShardOf(peer).Number != number)) continue;
-            if (!owed.Owes(peer, id)) peer.CountDamage();
             owed.Add(peer, slice, damaged: true);
             Log.ScrubFound(logger, peer.Node, id);
         }

@@ -157,7 +157,6 @@ internal sealed class SliceVerify(
 
         differences.Note(peer, $"slice {slice.Id}", problem);
         var isDamaged = copy.Outcome != NodeOutcome.Absent;
-        if (isDamaged) peer.CountDamage();
         owed.Add(peer, slice, isDamaged);
     }
 

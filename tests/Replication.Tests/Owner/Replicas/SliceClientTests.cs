@@ -82,6 +82,13 @@ public sealed class SliceClientTests(LinkKind kind)
         _listeners.Clear();
     }
 
+    [Test]
+    public void A_damaged_copy_is_counted_once()
+    {
+        foreach (var isDamaged in (bool[])[false, true, true]) _owed.Add(_peers[0], new SliceRef(new SliceId(3, 1), 100, 0), isDamaged);
+        Assert.That(_peers[0].DamageFound, Is.EqualTo(1));
+    }
+
     [TestCase(0, 100, 1)]
     [TestCase(2, 100, 95)]
     [TestCase(2, 3, 1)]
