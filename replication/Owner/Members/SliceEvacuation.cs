@@ -17,7 +17,7 @@ internal sealed class SliceEvacuation(
 
     private readonly Dictionary<NodePeer, long> _comparedBefore = [];
     private SliceId _last;
-    private bool _isOwed;
+    private bool _isComparing;
     private volatile bool _isDone;
     private long _rateAt = time.GetTimestamp();
     private long _rateBytes;
@@ -36,7 +36,7 @@ internal sealed class SliceEvacuation(
     public void Begin(bool written)
     {
         _last = written ? slices.LastId : default;
-        _isOwed = false;
+        _isComparing = false;
         _isDone = false;
         _comparedBefore.Clear();
     }
@@ -51,12 +51,12 @@ internal sealed class SliceEvacuation(
     public void Continue()
     {
         MeasureRate();
-        if (!_isOwed)
+        if (!_isComparing)
         {
             Reason = "slices are being written under the old membership";
             if (slices.Written.AreWriting(_last)) return;
 
-            Owe();
+            BeginComparisons();
         }
 
         // Enough new members have all earlier slices. Later slices were written to W of the new members from the start.
@@ -64,22 +64,15 @@ internal sealed class SliceEvacuation(
         Reason = _isDone ? "" : string.Join(", ", Joining().Where(peer => !IsCaughtUp(peer.Node)).Select(Describe));
     }
 
-    // First adds the slices that entries may still refer to. Then compares inventories, which finds the slices that are live by
-    // then.
-    private void Owe()
+    private void BeginComparisons()
     {
         foreach (var peer in Joining())
         {
-            foreach (var slice in slices.Written.UpTo(_last))
-            {
-                if (peers.Layout.NodesOf(slice.Id).Contains(peer)) owed.Add(peer, slice);
-            }
-
             _comparedBefore[peer] = work.Heal.ComparisonsOf(peer).Begun;
             work.Heal.Compare(peer);
         }
 
-        _isOwed = true;
+        _isComparing = true;
     }
 
     // W copies are enough for safety. But nobody has asked for an automatic change, so it must not leave fewer copies than it found.

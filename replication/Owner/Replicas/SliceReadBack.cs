@@ -45,14 +45,9 @@ internal sealed class SliceReadBack(VolumeEpoch volume, VolumePeers peers, OwedS
         {
             if (copies[slot] is not { } copy) continue;
             if (copy == good) holders.Add(nodes.Peers[slot].Node);
-            else Owe(nodes.Peers[slot], slice, isDamaged: copy.Outcome is NodeOutcome.Damaged or NodeOutcome.Ok);
+            else owed.Add(nodes.Peers[slot], slice, damaged: copy.Outcome is NodeOutcome.Damaged or NodeOutcome.Ok);
         }
 
         return nodes.IsDurable(holders.Contains);
-    }
-
-    private void Owe(NodePeer peer, SliceRef slice, bool isDamaged)
-    {
-        owed.Add(peer, slice, isDamaged);
     }
 }

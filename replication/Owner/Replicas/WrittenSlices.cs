@@ -15,7 +15,10 @@ internal sealed class WrittenSlices
     public const int CountMax = 200_000;
 
     private readonly Lock _gate = new();
-    private readonly SortedDictionary<SliceId, (SliceRef Slice, bool IsDurable)> _slices = [];
+    private readonly SortedSet<SliceRef> _slices = new(Comparer<SliceRef>.Create((left, right) => left.Id.CompareTo(right.Id)));
+
+    /// <summary>Those that are not durable yet.</summary>
+    private readonly HashSet<SliceId> _writing = [];
 
     /// <summary>Ids say nothing about age, because trays have their own numbers.</summary>
     private readonly Queue<SliceId> _order = new();
@@ -26,31 +29,33 @@ internal sealed class WrittenSlices
     {
         lock (_gate)
         {
-            _slices[slice.Id] = (slice, false);
+            _slices.Add(slice);
+            _writing.Add(slice.Id);
             if (!isOfCheckpoint) _order.Enqueue(slice.Id);
-            if (_order.Count > CountMax) _slices.Remove(_order.Dequeue());
+            if (_order.Count > CountMax) Forget(_order.Dequeue());
         }
     }
 
     /// <summary>Called when W nodes have the slice. From now on an entry may refer to it.</summary>
     public void Durable(SliceRef slice)
     {
-        lock (_gate)
-        {
-            if (_slices.ContainsKey(slice.Id)) _slices[slice.Id] = (slice, true);
-        }
+        lock (_gate) _writing.Remove(slice.Id);
     }
 
     /// <summary>Called when no entry will refer to the slice, because it was not written or has been deleted.</summary>
     public void Forget(SliceId slice)
     {
-        lock (_gate) _slices.Remove(slice);
+        lock (_gate)
+        {
+            _slices.Remove(KeyOf(slice));
+            _writing.Remove(slice);
+        }
     }
 
     /// <summary>True while a slice whose id is not above the given one is being sent to the nodes.</summary>
     public bool AreWriting(SliceId upTo)
     {
-        lock (_gate) return _slices.Values.Any(known => !known.IsDurable && known.Slice.Id <= upTo);
+        lock (_gate) return _writing.Any(slice => slice <= upTo);
     }
 
     /// <summary>
@@ -59,26 +64,23 @@ internal sealed class WrittenSlices
     /// </summary>
     public bool Contains(SliceId slice)
     {
-        lock (_gate) return _slices.ContainsKey(slice);
+        lock (_gate) return _slices.Contains(KeyOf(slice));
     }
 
     public List<SliceRef> Of(TrayId tray)
     {
-        var found = new List<SliceRef>();
+        lock (_gate) return [.. _slices.GetViewBetween(KeyOf(tray[0]), KeyOf(tray.Last))];
+    }
+
+    /// <summary>The next durable slices, in the order of their ids.</summary>
+    public SliceRef[] ListDurable(SliceId after, int countMax)
+    {
         lock (_gate)
         {
-            for (var at = 0; at < TrayId.Slices && _slices.Count != 0; at++)
-            {
-                if (_slices.TryGetValue(tray[at], out var known)) found.Add(known.Slice);
-            }
+            var later = _slices.GetViewBetween(KeyOf(after.Next()), KeyOf(SliceId.MaxValue));
+            return [.. later.Where(slice => !_writing.Contains(slice.Id)).Take(countMax)];
         }
-
-        return found;
     }
 
-    /// <summary>Returns the slices whose id is not above the given one.</summary>
-    public SliceRef[] UpTo(SliceId last)
-    {
-        lock (_gate) return [.. _slices.Values.Select(known => known.Slice).TakeWhile(slice => slice.Id <= last)];
-    }
+    private static SliceRef KeyOf(SliceId slice) => new(slice, 0, 0);
 }

@@ -9,13 +9,13 @@ using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
-/// <summary>Finds the live slices of which a node lacks its part, a page at a time. Any thread.</summary>
+/// <summary>Finds the live or written slices of which a node lacks its part, a page at a time. Any thread.</summary>
 /// <remarks>Each page is read from the rows before the node is asked. So a slice that the node does not list is missing.</remarks>
 internal sealed class Inventory(RecoveredVolume recovered, VolumePeers peers)
 {
     private long _compared;
 
-    /// <summary>Live slices that were looked for on a node.</summary>
+    /// <summary>Slices that were looked for on a node.</summary>
     public long Compared => Interlocked.Read(ref _compared);
 
     /// <summary>Such a copy may have the only slices of what a forced recovery gave up (quorum-protocol.md §8.7).</summary>
@@ -33,7 +33,7 @@ internal sealed class Inventory(RecoveredVolume recovered, VolumePeers peers)
     }
 
     /// <summary>Null if the node cannot be compared now.</summary>
-    /// <returns>The missing slices among the next live ones, and the last of those if more may follow.</returns>
+    /// <returns>The missing slices among the next ones, and the last of those if more may follow.</returns>
     public async Task<(List<SliceRef> Missing, SliceId? Last)?> FindMissingAsync(
         NodePeer peer, SliceId after, int slicesMax, CancellationToken cancellation)
     {
@@ -100,17 +100,20 @@ internal sealed class Inventory(RecoveredVolume recovered, VolumePeers peers)
 
     private (List<Part> Parts, SliceId? Last) ReadParts(NodePeer peer, SliceId after, int slicesMax)
     {
+        // Reads the written slices before the live ones, see WrittenSlices.Contains.
+        var written = recovered.Slices.Written.ListDurable(after, slicesMax);
         using var rows = recovered.Store.OpenSnapshot();
         if (LacksLayout(rows)) return ([], null);
 
         var live = new SliceRef[slicesMax];
         var count = SystemRows.ReadLiveSlices(rows, after, live);
+        var page = live.Take(count).UnionBy(written, slice => slice.Id).OrderBy(slice => slice.Id).Take(slicesMax).ToList();
         var parts =
-            from tray in live.Take(count).GroupBy(slice => TrayId.Of(slice.Id))
+            from tray in page.GroupBy(slice => TrayId.Of(slice.Id))
             from shard in ShardsOn(peer, TrayRows.Find(rows, tray.Key))
             from slice in tray
             select new Part(shard.Stored(slice.Id), slice);
-        return ([.. parts.OrderBy(part => part.Stored)], count == slicesMax ? live[^1].Id : null);
+        return ([.. parts.OrderBy(part => part.Stored)], page.Count == slicesMax ? page[^1].Id : null);
     }
 
     private IEnumerable<Shard> ShardsOn(NodePeer peer, Tray? tray) => tray?.Shards.Where(shard => shard.Node == peer.Node)

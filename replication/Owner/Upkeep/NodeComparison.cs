@@ -5,8 +5,8 @@ using Gateway.Replication.Slices;
 namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>
-/// One comparison of a node with the live slices. When the ledger is full, it only counts the rest, so that the status shows all. Then it
-/// returns to that place, and adds more as heal makes room. So it looks at no slice more than twice.
+/// One comparison of a node with the needed slices. When the ledger is full, it only counts the rest, so that the status shows all. Then
+/// it returns to that place, and adds more as heal makes room. So it looks at no slice more than twice.
 /// </summary>
 /// <remarks>For one loop, which must not copy during a call.</remarks>
 internal sealed class NodeComparison(NodePeer peer, Inventory inventory, OwedSlices owed)

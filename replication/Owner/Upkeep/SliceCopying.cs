@@ -89,7 +89,7 @@ internal sealed class SliceCopying(
     private static bool HasSource(NodePeer peer, SliceNodes nodes) =>
         nodes.Peers.Count(other => other != peer && other is { IsUp: true, IsOverdue: false }) >= nodes.DataColumns;
 
-    // A slice is also owed when it is only unknown whether the node has it, as at the start of a change of the members.
+    // A slice is also owed when it is only unknown whether the node has it, as after a write without a reply.
     private async Task<bool> FindOnNodeAsync(NodePeer peer, Shard shard, OwedSlice one, CancellationToken cancellation)
     {
         if (one.Damaged) return false;

@@ -62,7 +62,8 @@ internal sealed class MemberChange(VolumeOwner owner, SimulatedSlices slices, Si
         using var present = owner.OpenSnapshot();
         var live = new SliceRef[SlicesMax];
         live = live[..SystemRows.ReadLiveSlices(present, null, live)];
-        var copied = slices.Written.UpTo(_last).Union(live).Where(slice => IsCopied(present, slice.Id)).ToArray();
+        var written = slices.Written.ListDurable(default, int.MaxValue).Where(slice => slice.Id <= _last);
+        var copied = written.Union(live).Where(slice => IsCopied(present, slice.Id)).ToArray();
         _owed = new(nodes.Record.NewMembers!.Where(member => !member.Witness)
             .SelectMany(member => copied.Where(slice => !nodes.Has(slice.Id, member.NodeId)).Select(slice => (member.NodeId, slice))));
     }

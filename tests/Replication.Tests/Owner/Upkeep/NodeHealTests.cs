@@ -1,6 +1,7 @@
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Members;
 using Gateway.Replication.Owner.Peers;
+using Gateway.Replication.Store;
 using Gateway.Replication.Tests.Owner.Spreading;
 
 namespace Gateway.Replication.Tests.Owner.Upkeep;
@@ -119,6 +120,25 @@ public sealed class NodeHealTests
         Volatile.Write(ref isPaused, false);
         await TestCluster.UntilAsync(() => host.Status.Change is null, "the change ends");
         await VerifyAsync(host);
+    }
+
+    [Test]
+    public async Task A_change_of_members_copies_slices_that_have_no_entry_yet_and_only_to_the_node_that_lacks_them([Values(Ledger / 2, 3 * Ledger)] int slices)
+    {
+        await using var cluster = new TestCluster(nodes: 3);
+        await cluster.StartNodesAsync();
+        var host = await OpenAsync(cluster, 2);
+        for (var written = 0; written < slices; written += 2)
+        {
+            await TestCluster.WriteAsync(host.Store, SliceBytes, written);
+            Assert.That((await host.Store.WriteSliceAsync(new byte[SliceBytes], null, 0)).Outcome, Is.EqualTo(StoreOutcome.Ok));
+        }
+
+        Assert.That(await host.ChangeMembersAsync(new MemberRequest { Joins = "n2", Leaves = "n0" }, default), Is.Null);
+        await TestCluster.UntilAsync(() => host.Status.Change is null, "the change ends");
+
+        await TestCluster.UntilAsync(() => host.Status.Nodes.All(node => node.SliceCount == slices), "both members have all slices");
+        Assert.That(host.Status.HealedSlices, Is.EqualTo(slices));
     }
 
     [Test]
