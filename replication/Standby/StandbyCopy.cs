@@ -20,10 +20,6 @@ internal sealed class StandbyCopy(VolumeSite site, VolumeNews news, ILogger logg
     private readonly StandbyRows _rows = new(site.Rows!, site.Options.Store.StateHashEvery);
     private readonly SemaphoreSlim _writing = new(1);
     private long _caughtUpAt = site.Time.GetTimestamp();
-    private volatile bool _isRestoring;
-
-    /// <summary>A checkpoint is being loaded, which takes minutes in a large volume. Replies wait meanwhile.</summary>
-    public bool IsRestoring => _isRestoring;
 
     public ulong AppliedIndex => _rows.Applied.Index;
 
@@ -69,7 +65,6 @@ internal sealed class StandbyCopy(VolumeSite site, VolumeNews news, ILogger logg
         var slices = new SliceClient(
             volume, site.Peers, new OwedSlices(), new SpilledSlices(site.Rows!), site.Options, site.Time);
         var search = new CheckpointSearch(site.Peers, new TailReading(record, site.Time));
-        _isRestoring = true;
         try
         {
             await new RowRebuild(search, slices, logger).RestoreAsync(oldest, site.Rows!, cancellation);
@@ -80,10 +75,6 @@ internal sealed class StandbyCopy(VolumeSite site, VolumeNews news, ILogger logg
             // Nodes that have just started learn from an owner what is committed. Without one, the takeover reports what is missing.
             if (news.Owner is not null) StandbyLog.NotRestored(logger, site.Options.Volume, missing.Message);
             await Task.Delay(RestorePause, site.Time, cancellation);
-        }
-        finally
-        {
-            _isRestoring = false;
         }
     }
 }

@@ -102,8 +102,6 @@ internal sealed class VolumeTail : IAsyncDisposable
     /// <summary>How long a member has not answered, although its link may still be open. Zero for other nodes.</summary>
     public TimeSpan SinceAnswer(string node)
     {
-        // The nodes are not asked then.
-        if (_copy.IsRestoring) return TimeSpan.Zero;
         for (var place = 0; place < _nodes.Count; place++)
         {
             if (_nodes[place].Node != node) continue;
@@ -130,7 +128,7 @@ internal sealed class VolumeTail : IAsyncDisposable
         {
             try
             {
-                await AskAsync(peer, place, asked % MeasuredOneIn == 0);
+                await FollowOnceAsync(peer, place, asked % MeasuredOneIn == 0);
             }
             catch (OperationCanceledException)
             {
@@ -148,24 +146,48 @@ internal sealed class VolumeTail : IAsyncDisposable
         }
     }
 
-    private async Task AskAsync(NodePeer peer, int place, bool measured)
+    private async Task FollowOnceAsync(NodePeer peer, int place, bool measured)
     {
         var time = _site.Time;
         var request = NextQuestion(peer, place, measured);
         var began = time.GetTimestamp();
-        var longest = AnswerTimeout + TimeSpan.FromMilliseconds(request.WaitMilliseconds);
-        var reply = await peer.AskWithinAsync(request, longest, time, _closing.Token) as TailReply;
-        Note(peer, place, reply, measured ? time.GetElapsedTime(began) : null);
+        var reply = await AskAsync(peer, place, request, measured);
         if (reply is null)
         {
             await Task.Delay(RetryPause, time, _closing.Token);
             return;
         }
 
-        if (request.FromIndex != TailRequest.NoEntries) await _copy.TakeAsync(reply, _closing.Token);
+        if (request.FromIndex != TailRequest.NoEntries)
+        {
+            var taking = _copy.TakeAsync(reply, _closing.Token);
+            await Task.WhenAll(taking, KeepAskingAsync(peer, place, taking));
+        }
+
         if (reply.Next == EntryPresence.Damaged) Avoid(place);
         var pause = PauseAfter(reply);
         if (time.GetElapsedTime(began) < pause) await Task.Delay(pause, time, _closing.Token);
+    }
+
+    // Loading a checkpoint takes minutes in a large volume. The node must not look silent meanwhile.
+    private async Task KeepAskingAsync(NodePeer peer, int place, Task taking)
+    {
+        while (true)
+        {
+            await taking.WaitAsync(AnswerTimeout, _site.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (taking.IsCompleted) return;
+
+            await AskAsync(peer, place, NextQuestion(peer, place, measured: true, wantsEntries: false), measured: true);
+        }
+    }
+
+    private async ValueTask<TailReply?> AskAsync(NodePeer peer, int place, TailRequest request, bool measured)
+    {
+        var began = _site.Time.GetTimestamp();
+        var longest = AnswerTimeout + TimeSpan.FromMilliseconds(request.WaitMilliseconds);
+        var reply = await peer.AskWithinAsync(request, longest, _site.Time, _closing.Token) as TailReply;
+        Note(peer, place, reply, measured ? _site.Time.GetElapsedTime(began) : null);
+        return reply;
     }
 
     private TimeSpan PauseAfter(TailReply reply)
@@ -174,7 +196,7 @@ internal sealed class VolumeTail : IAsyncDisposable
         return _copy.AppliedIndex >= reply.CommitHint ? CaughtUpPause : TimeSpan.Zero;
     }
 
-    private TailRequest NextQuestion(NodePeer peer, int place, bool measured)
+    private TailRequest NextQuestion(NodePeer peer, int place, bool measured, bool wantsEntries = true)
     {
         NodeAccount? account;
         bool isSource;
@@ -183,7 +205,7 @@ internal sealed class VolumeTail : IAsyncDisposable
         return new TailRequest
         {
             Header = TailReading.HeaderFor(_news.Record, peer, _site.Time),
-            FromIndex = isSource ? _copy.AppliedIndex + 1 : TailRequest.NoEntries,
+            FromIndex = isSource && wantsEntries ? _copy.AppliedIndex + 1 : TailRequest.NoEntries,
             BytesMax = TailRequest.BytesMaxLimit,
             WaitMilliseconds = measured ? 0 : WaitAfter(account),
             KnownReleasedEpoch = account?.ReleasedEpoch ?? 0,
