@@ -140,7 +140,7 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
         return await MakeStreamAsync(walk, place, cancellation);
     }
 
-    /// <summary>The removal would be refused at the close, whose status Windows ignores.</summary>
+    /// <summary>The removal would be refused only at the close, which the Linux client may send in the background.</summary>
     private bool RemovesServedRoot(in InodeAttributes file) =>
         (request.Options & OpenOptions.DeleteOnClose) != 0 && !WantsStream && file.Type == InodeType.Directory
         && table.Tree.Names.Roots.Forbids(file.Inode, request.Token.Caller);

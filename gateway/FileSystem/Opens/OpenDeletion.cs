@@ -77,8 +77,8 @@ public readonly struct OpenDeletion(Open open)
 
         var removed = await open.Tree.Streams.RemoveAsync(open.File, open.StreamName, open.Inode, open.Caller, Erase);
 
-        // No client has asked to remove a stream that is only useless.
-        return isKept is null || open.IsRecorded ? removed.Status : FileStatus.Ok;
+        // No client has asked to remove a stream that is only useless. But the rows of a recorded open may go with it.
+        return isKept is null || (open.IsRecorded && removed.Status == FileStatus.Unavailable) ? removed.Status : FileStatus.Ok;
     }
 
     /// <summary>When the file has a persistent open, the change is durable before the status is Ok.</summary>
