@@ -124,6 +124,17 @@ public sealed class CleanerTests : HistoryFixture
     }
 
     [Test]
+    public async Task AMoveDoesNotCountTowardsTheNextCleaning()
+    {
+        await MakeAsync(8 * MiB);
+        await PunchAsync(MiB / 2, 3 * MiB);
+        await RunRoundAsync();
+
+        using var rows = Store.OpenSnapshot();
+        Assert.That((UsedBytes(), Churn.Find(rows, _file.Number).CutBytes), Is.EqualTo((5 * MiB, 0)));
+    }
+
+    [Test]
     public async Task ASliceThatACloneUsesIsNotCopied()
     {
         await MakeAsync(4 * MiB);
