@@ -49,6 +49,8 @@ internal static class LostSecret
     /// <summary>A directory in which <c>up</c> has stored data.</summary>
     public static string? FindUpData(string data) => FindOwnNodes(data).FirstOrDefault() ?? FindGatewayData(data);
 
-    private static IEnumerable<string> Below(string directory) =>
-        Directory.Exists(directory) ? Directory.EnumerateDirectories(directory, "*", Accessible) : [];
+    // A new disk may be mounted there.
+    private static IEnumerable<string> Below(string directory) => Directory.Exists(directory)
+        ? Directory.EnumerateDirectories(directory, "*", Accessible).Where(path => Path.GetFileName(path) != "lost+found")
+        : [];
 }

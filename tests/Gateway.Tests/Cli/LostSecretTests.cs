@@ -27,7 +27,7 @@ public sealed class LostSecretTests : DisasterFixture
     [Test]
     public void Directories_without_data_get_a_secret()
     {
-        foreach (var path in new[] { "logs", "lost+found", "node1/volumes", "gateway/control", "gateway/rows" })
+        foreach (var path in new[] { "logs", "lost+found", "node1/volumes", "gateway/control", "gateway/rows/lost+found" })
             Directory.CreateDirectory(Path.Combine(Data, path));
 
         Assert.That(LostSecret.LoadUnlessLost(SecretFile, LostSecret.FindUpData(Data)), Has.Length.EqualTo(32));
