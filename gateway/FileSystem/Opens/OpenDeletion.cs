@@ -72,13 +72,14 @@ public readonly struct OpenDeletion(Open open)
 
     internal async ValueTask<FileStatus> RemoveStreamAsync(Func<Open, ValueTask<bool>>? isKept)
     {
-        if (isKept is not null && await isKept(open))
-            return Erase is { } erase ? StoreStatus.Of(await open.Table.RecordAsync(Content.File, erase)) : FileStatus.Ok;
+        if (isKept is null || !await isKept(open))
+        {
+            var removed = await open.Tree.Streams.RemoveAsync(open.File, open.StreamName, open.Inode, open.Caller, Erase);
+            // No client has asked to remove a stream that is only useless, so it may stay.
+            if (isKept is null || removed.Status == FileStatus.Ok) return removed.Status;
+        }
 
-        var removed = await open.Tree.Streams.RemoveAsync(open.File, open.StreamName, open.Inode, open.Caller, Erase);
-
-        // No client has asked to remove a stream that is only useless. But the rows of a recorded open may go with it.
-        return isKept is null || (open.IsRecorded && removed.Status == FileStatus.Unavailable) ? removed.Status : FileStatus.Ok;
+        return Erase is { } erase ? StoreStatus.Of(await open.Table.RecordAsync(Content.File, erase)) : FileStatus.Ok;
     }
 
     /// <summary>When the file has a persistent open, the change is durable before the status is Ok.</summary>
