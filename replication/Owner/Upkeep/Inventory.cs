@@ -3,7 +3,6 @@ using Gateway.Replication.Owner.Recovery;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
-using Gateway.Replication.Store;
 using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
@@ -100,14 +99,9 @@ internal sealed class Inventory(RecoveredVolume recovered, VolumePeers peers)
 
     private (List<Part> Parts, SliceId? Last) ReadParts(NodePeer peer, SliceId after, int slicesMax)
     {
-        // Reads the written slices before the live ones, see WrittenSlices.Contains.
-        var written = recovered.Slices.Written.ListDurable(after, slicesMax);
+        var page = NeededSlices.After(recovered, after, slicesMax);
         using var rows = recovered.Store.OpenSnapshot();
         if (LacksLayout(rows)) return ([], null);
-
-        var live = new SliceRef[slicesMax];
-        var count = SystemRows.ReadLiveSlices(rows, after, live);
-        var page = live.Take(count).UnionBy(written, slice => slice.Id).OrderBy(slice => slice.Id).Take(slicesMax).ToList();
         var parts =
             from tray in page.GroupBy(slice => TrayId.Of(slice.Id))
             from shard in ShardsOn(peer, TrayRows.Find(rows, tray.Key))

@@ -16,11 +16,32 @@ internal static class NeededSlices
         return [.. LiveTrays.ReadSlices(snapshot, tray).Union(written)];
     }
 
+    /// <summary>The next durable ones, in the order of their ids.</summary>
+    public static List<SliceRef> After(RecoveredVolume volume, SliceId after, int countMax)
+    {
+        // Earlier epochs have no written slices, and listing those takes the lock of the clients' writes.
+        if (after.Epoch < volume.Identity.Epoch)
+        {
+            var live = ReadLive(volume, after, countMax);
+            if (live.Count == countMax && live[^1].Id.Epoch < volume.Identity.Epoch) return [.. live];
+        }
+
+        var written = volume.Slices.Written.ListDurable(after, countMax);
+        return [.. ReadLive(volume, after, countMax).UnionBy(written, slice => slice.Id).OrderBy(slice => slice.Id).Take(countMax)];
+    }
+
     public static bool Contains(RecoveredVolume volume, SliceId slice)
     {
         if (volume.Slices.Written.Contains(slice)) return true;
 
         using var snapshot = volume.Store.OpenSnapshot();
         return SystemRows.TryFindLiveSlice(snapshot, slice, out _);
+    }
+
+    private static ArraySegment<SliceRef> ReadLive(RecoveredVolume volume, SliceId after, int countMax)
+    {
+        using var snapshot = volume.Store.OpenSnapshot();
+        var live = new SliceRef[countMax];
+        return new(live, 0, SystemRows.ReadLiveSlices(snapshot, after, live));
     }
 }
