@@ -32,7 +32,7 @@ internal sealed class HeldNode(INodeRequests inner) : INodeRequests
     public Func<SliceId, bool> FailsToList { get; init; } = _ => false;
 
     /// <summary>Requests to the journal are dropped, while the link stays open.</summary>
-    public bool IsDeaf { get; init; }
+    public bool IsDeaf { get; set; }
 
     public NodeIdentity Identity => inner.Identity;
 

@@ -426,10 +426,11 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
     public async Task A_standby_that_was_away_while_the_journal_was_trimmed_restores_a_checkpoint()
     {
         var reading = new TaskCompletionSource();
+        HeldNode? last = null;
         foreach (var node in _cluster.Nodes)
         {
             await node.StopAsync();
-            node.Through = requests => new HeldNode(requests) { Reading = reading.Task };
+            node.Through = requests => last = new HeldNode(requests) { Reading = reading.Task };
             await node.StartAsync();
         }
 
@@ -449,6 +450,9 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         back.Start();
         await TestCluster.UntilAsync(() => back.Status.BehindMilliseconds > 3500, "the restore lasts");
         Assert.That(back.Status.Nodes.Select(node => node.State), Has.None.EqualTo("silent"));
+        last!.IsDeaf = true;
+        await TestCluster.UntilAsync(() => back.Status.Nodes.Count(node => node.State == "silent") == 1, "it reports the silent node");
+        last.IsDeaf = false;
         reading.SetResult();
         await CaughtUpAsync(back, owner);
         Assert.That(owner.Status.CheckpointIndex, Is.GreaterThan(0));
