@@ -15,10 +15,15 @@ internal sealed record BenchOptions
         bench flush  --directory DIR
         bench idle   --target ... --pid PID [--rounds 5]
         bench degraded --target ... --pid PID --status URI [--rounds 5]
-        bench write|read --target ... [--megabytes 200] [--depth 16]
+        bench write|read|creates --target ... [--name large] [--megabytes 200] [--depth 16]
+        bench tree   --target ... --directory DIR [--name large] [--depth 16]
+        bench churn  --target ... [--name large] [--files 2000] [--depth 16]
         bench durable --target ...
         The first --target is Nasgate; ratios are to the others. --check: exit 1 when a performance target is missed.
         """;
+
+    private static readonly string[] Commands =
+        ["nfs", "history", "single", "flush", "idle", "growth", "degraded", "write", "read", "creates", "tree", "churn", "durable"];
 
     public string Command { get; private init; } = "";
 
@@ -30,7 +35,10 @@ internal sealed record BenchOptions
     /// <summary>The first of them; 0 for none.</summary>
     public int Pid => Pids is [var first, ..] ? first : 0;
 
-    /// <summary>On the disk of the product, for what the disk does without it.</summary>
+    /// <summary>The file or directory on the server.</summary>
+    public string Name { get; private init; } = "large";
+
+    /// <summary>On the disk of the product, for what the disk does without it; or the tree to copy.</summary>
     public string? Directory { get; private init; }
 
     /// <summary>Where the gateway says how it stands.</summary>
@@ -56,7 +64,7 @@ internal sealed record BenchOptions
     /// <summary>An option that the command needs and has not got.</summary>
     private string? Missing => Command switch
     {
-        "single" or "flush" when Directory is null => "--directory",
+        "single" or "flush" or "tree" when Directory is null => "--directory",
         "flush" => null,
         "idle" when Pid == 0 => "--pid",
         "degraded" when Pid == 0 || Status is null => "each of --pid and --status",
@@ -68,8 +76,8 @@ internal sealed record BenchOptions
     /// <exception cref="FormatException">A wrong option or value.</exception>
     public static BenchOptions Parse(ReadOnlySpan<string> arguments)
     {
-        if (arguments is not [("nfs" or "history" or "single" or "flush" or "idle" or "growth" or "degraded" or "write" or "read" or "durable") and var command, ..])
-            throw new FormatException("the command is nfs, history, single, flush, idle, growth, degraded, write, read or durable");
+        if (arguments is not [var command, ..] || !Commands.Contains(command))
+            throw new FormatException($"the command is one of {string.Join(", ", Commands)}");
 
         var options = new BenchOptions { Command = command };
         if (command == "growth")
@@ -96,6 +104,7 @@ internal sealed record BenchOptions
     {
         "--target" => this with { Targets = [.. Targets, Target.Parse(value)] },
         "--pid" => this with { Pids = [.. Pids, Number(name, value)] },
+        "--name" => this with { Name = value },
         "--nasgate" => this with { Nasgate = value },
         "--directory" => this with { Directory = value },
         "--status" => this with { Status = new Uri(value) },

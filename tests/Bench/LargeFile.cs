@@ -5,15 +5,14 @@ using Gateway.Protocol.Nfs3;
 namespace Gateway.Bench;
 
 /// <summary>Writes or reads one large file that stays, so that a script can change the server in between.</summary>
-internal sealed class LargeFile(NfsShare share, LoadSize size)
+internal sealed class LargeFile(NfsShare share, string name, LoadSize size)
 {
-    private const string Name = "large";
     private const int BlockBytes = 1 << 20;
 
     /// <summary>In MiB/s, with the commit.</summary>
     public double Write()
     {
-        var (content, created) = (new byte[BlockBytes], share.Create(share.Root, Name));
+        var (content, created) = (new byte[BlockBytes], share.Create(share.Root, name));
         new Random(1).NextBytes(content);
         var file = created.Handle ?? throw new NfsStatusException("CREATE", created.Status);
         var began = Stopwatch.GetTimestamp();
@@ -25,7 +24,7 @@ internal sealed class LargeFile(NfsShare share, LoadSize size)
     /// <summary>In MiB/s.</summary>
     public double Read()
     {
-        var file = share.Lookup(share.Root, Name).Handle;
+        var file = share.Lookup(share.Root, name).Handle;
         var began = Stopwatch.GetTimestamp();
         Run(Nfs3Procedure.Read, (offset, writer) => new ReadArgs { Handle = file.Span, Offset = offset, Count = BlockBytes }.Write(writer));
         return RateSince(began);

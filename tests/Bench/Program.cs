@@ -26,6 +26,9 @@ var met = options.Command switch
     "degraded" => await new Degraded(options.Targets[0], options.Pid, options.Status!, options.Rounds).RunAsync(Console.Out, xid),
     "flush" => PrintFlush(options.Directory!),
     "write" or "read" => PrintRate(options, xid),
+    "creates" => await PrintCreatesAsync(options, xid),
+    "tree" => PrintTree(options, xid),
+    "churn" => MakeAndRemove(options, xid),
     "durable" => await PrintDurableAsync(options, xid),
     _ => await CompareAsync(options, xid) == 0 || !options.Check,
 };
@@ -43,8 +46,36 @@ static bool PrintFlush(string directory)
 static bool PrintRate(BenchOptions options, uint xid)
 {
     using var share = options.Targets[0].Mount(xid);
-    var file = new LargeFile(share, options.Size);
+    var file = new LargeFile(share, options.Name, options.Size);
     Console.Out.WriteLine((long)(options.Command == "write" ? file.Write() : file.Read()));
+    return true;
+}
+
+static async Task<bool> PrintCreatesAsync(BenchOptions options, uint xid)
+{
+    var (alone, beside) = await SingleCreates.RunAsync(options.Targets[0], options.Name, options.Size, xid);
+    Console.Out.WriteLine(FormattableString.Invariant($"{alone:0.00} {beside:0.00}"));
+    return true;
+}
+
+static bool PrintTree(BenchOptions options, uint xid)
+{
+    using var share = options.Targets[0].Mount(xid);
+    Console.Out.WriteLine(FormattableString.Invariant($"{new TreeCopy(share, options.Size.Depth).Run(options.Directory!, options.Name):0.00}"));
+    return true;
+}
+
+static bool MakeAndRemove(BenchOptions options, uint xid)
+{
+    using var share = options.Targets[0].Mount(xid);
+    var files = new SmallFiles(share, share.Pipeline(options.Size.Depth), options.Name, options.Size.Files);
+    var content = RandomNumberGenerator.GetBytes(4096);
+    foreach (var step in new Action<int>[] { files.Create, i => files.Write(i, content), files.Remove })
+    {
+        for (var i = 0; i < files.Count; i++) step(i);
+        files.Drain();
+    }
+
     return true;
 }
 

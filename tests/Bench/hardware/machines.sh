@@ -1,0 +1,89 @@
+# Machines with a network port of $mbit Mbit/s, an SSD and a spinning disk. Machine N has the address 10.78.0.N and the directory $site/N.
+# Namespace 0 is the switch and the client.
+: "${here:?}" "${site:?}" "${mbit:?}"
+namespace=ngh-$$ machines=() spindles=() mounts=()
+
+# await WHAT COMMAND...
+await() {
+  local end=$((SECONDS + 300))
+  until "${@:2}" >/dev/null 2>&1; do
+    ((SECONDS < end)) || { tail -n 20 "$site"/*/*.log >&2; echo "bench: timed out waiting for $1" >&2; return 1; }
+    sleep 0.02
+  done
+}
+
+client() { ip netns exec "$namespace-0" "$@"; }
+
+# on MACHINE COMMAND...: with its own /run and host name, so that each machine can have its rpcbind and glusterd.
+on() {
+  # shellcheck disable=SC2016
+  ip netns exec "$namespace-$1" unshare --uts sh -ec 'mount -n --bind "$1" /run; hostname "$2"; shift 2; exec "$@"' - \
+    "$site/$1/run" "m$1" "${@:2}"
+}
+
+# daemon MACHINE NAME COMMAND...
+daemon() { on "$1" setsid --fork "${@:3}" >>"$site/$1/$2.log" 2>&1 </dev/null; }
+
+listens() { [ -n "$(on "$1" ss -Hltn "sport = :$2")" ]; }
+
+sent_bytes() { client cat "/sys/class/net/port$1/statistics/rx_bytes"; }
+
+add_switch() {
+  ip netns add "$namespace-0"
+  machines+=(0)
+  client sh -ec 'ip link set lo up; ip link add switch up type bridge; ip addr add 10.78.0.9/24 dev switch'
+}
+
+add_machine() {
+  local shape="root tbf rate ${mbit}mbit burst 256k latency 20ms"
+  mkdir -p "$site/$1"/{run,ssd,hdd}
+  ip netns add "$namespace-$1"
+  machines+=("$1")
+  client sh -ec "ip link add port$1 up master switch type veth peer name eth0 netns $namespace-$1; tc qdisc add dev port$1 $shape"
+  on "$1" sh -ec "ip link set lo up; ip addr add 10.78.0.$1/24 dev eth0; ip link set eth0 up; tc qdisc add dev eth0 $shape"
+}
+
+add_spinning_disk() {
+  local machine=$site/$1 flags
+  read -r -a flags < <(pkg-config --cflags --libs fuse3)
+  [ -x "$site/spindle" ] || gcc -O2 -Wall -Werror -o "$site/spindle" "$here/spindle.c" "${flags[@]}"
+  truncate -s 64G "$machine/image"
+  mkfs.ext4 -q -E lazy_itable_init=0,lazy_journal_init=0 "$machine/image"
+  mkdir "$machine/arm"
+  setsid "$site/spindle" "$machine/image" "$machine/arm" &
+  spindles+=($!)
+  await "the disk of machine $1" test -f "$machine/arm/disk"
+  mounts=("$machine/arm" "${mounts[@]}")
+  mount -o loop "$machine/arm/disk" "$machine/hdd"
+  mounts=("$machine/hdd" "${mounts[@]}")
+}
+
+# Writes what a server has left in memory, so that the next phase does not pay for it.
+flush_disks() { sync -f "$site"/*/hdd "$site"; }
+
+drop_caches() {
+  flush_disks
+  vmtouch -qe "$site"/*/{ssd,hdd}
+}
+
+is_off() {
+  local pids
+  mapfile -t pids < <(ip netns pids "$namespace-$1")
+  [ ${#pids[@]} = 0 ] || { kill -KILL "${pids[@]}"; return 1; }
+}
+
+remove_machines() {
+  local machine mount
+  [ ${#spindles[@]} = 0 ] || kill -USR1 "${spindles[@]}" || true
+  for machine in "${machines[@]}"; do
+    await "the end of machine $machine" is_off "$machine"
+    ip netns del "$namespace-$machine"
+  done
+  for mount in "${mounts[@]}"; do
+    await "$mount to be unused" umount "$mount"
+    # This also ends the copies of the mount in namespaces that other programs have made meanwhile.
+    rmdir "$mount"
+  done
+  machines=() spindles=() mounts=()
+  rm -rf --one-file-system "$site"
+}
