@@ -11,6 +11,7 @@ public sealed class ConsoleClusterTests
     private LabGateways _cluster = null!;
     private LabBrowser _browser = null!;
     private SmbUser _admin = null!;
+    private HostProcess? _spare;
 
     [OneTimeSetUp]
     public async Task Start()
@@ -27,6 +28,7 @@ public sealed class ConsoleClusterTests
     public async Task Stop()
     {
         await _browser.DisposeAsync();
+        _spare?.Dispose();
         _cluster.Dispose();
         _directory.Dispose();
     }
@@ -82,16 +84,21 @@ public sealed class ConsoleClusterTests
         await page.DoAsync(page.Card("Changing members to"), "Abort");
         await Expect(page.Card("Changing members to")).ToHaveCountAsync(0);
 
-        using var spare = await _cluster.Nasgate.NodeAsync("spare", _directory["spare"], 7008, LabEtcd.Options);
-        await page.DoAsync(page.Row("Nodes of", dead), "Replace", "New node name=spare", "Rate limit (MiB/s)=4");
+        _spare = await _cluster.Nasgate.NodeAsync("spare", _directory["spare"], 7008, LabEtcd.Options);
+        await page.DoAsync(page.Row("Nodes of", dead), "Replace", "New node name=spare", "Rate limit (MiB/s)=1");
+        await Expect(page.Row("Nodes of", dead)).ToHaveCountAsync(0);
+        await Expect(page.Card("Changing members to")).ToHaveCountAsync(0);
+        await Expect(page.Row("Nodes of", "spare")).ToContainTextAsync("to check or copy");
+
+        // The two old nodes were enough to end that change. This one has to wait for the content of the new node.
+        var drained = LabCluster.IdOf(0);
+        await page.DoAsync(page.Row("Nodes of", drained), "Drain");
         await Expect(page.Card("Changing members to")).ToContainTextAsync(" left");
-        await page.InspectAsync("Replacing");
+        await page.InspectAsync("Draining");
+        await _cluster.Nasgate.ShellAsync("nasgate heal --now");
+        await Expect(page.Row("Nodes of", drained)).ToHaveCountAsync(0);
         await Expect(page.Card("Changing members to")).ToHaveCountAsync(0);
         await Expect(page.Row("Nodes of", "spare")).ToContainTextAsync("caught up");
-
-        await page.DoAsync(page.Row("Nodes of", "spare"), "Drain");
-        await Expect(page.Row("Nodes of", "spare")).ToHaveCountAsync(0);
-        await Expect(page.Card("Changing members to")).ToHaveCountAsync(0);
     }
 
     [Test, DependsOnTest(nameof(A_dead_node_is_named_and_replaced_and_others_are_added_and_drained), AllowFailure = true)]
