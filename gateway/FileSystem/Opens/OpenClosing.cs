@@ -56,6 +56,9 @@ internal readonly struct OpenClosing(Open open)
         if (removal.OfName) status = await open.Names.RemoveAsync();
         else if (isModified) open.Table.BreakDirectory(open.Directory, open);
 
+        // A refused removal has not deleted the rows of the open. If the volume is unavailable, the client may repeat the close.
+        if (removal.Done is not null && status is not (FileStatus.Ok or FileStatus.Unavailable)) await Deletion.EraseAsync();
+
         lock (Content.Sync) Finish(removal);
         removal.Done?.SetResult();
         return status;

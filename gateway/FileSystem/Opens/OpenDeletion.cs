@@ -79,8 +79,12 @@ public readonly struct OpenDeletion(Open open)
             if (isKept is null || removed.Status == FileStatus.Ok) return removed.Status;
         }
 
-        return Erase is { } erase ? StoreStatus.Of(await open.Table.RecordAsync(Content.File, erase)) : FileStatus.Ok;
+        return await EraseAsync();
     }
+
+    /// <summary>Deletes the rows of the open, if it has any, in a mutation of its own.</summary>
+    internal async ValueTask<FileStatus> EraseAsync() =>
+        Erase is { } erase ? StoreStatus.Of(await open.Table.RecordAsync(Content.File, erase)) : FileStatus.Ok;
 
     /// <summary>When the file has a persistent open, the change is durable before the status is Ok.</summary>
     private async ValueTask<FileStatus> MarkAsync(bool deletes)
