@@ -75,12 +75,11 @@ internal sealed class SliceEvacuation(
         _isComparing = true;
     }
 
-    // W copies are enough for safety. But nobody has asked for an automatic change, so it must not leave fewer copies than it found.
+    // W copies are enough for safety. But a node that leaves deletes its copy, so a working one stays until the new one is complete.
     private bool WouldLoseCopy()
     {
         var record = peers.Record;
-        return record.IsAutomatic
-            && peers.Layout.DataNodes.Except(Joining()).Any(leaving => leaving.IsUp && !leaving.IsOverdue)
+        return peers.Layout.DataNodes.Except(Joining()).Any(leaving => leaving.IsUp && !leaving.IsOverdue)
             && Joining().Any(peer => record.Members.All(member => member.NodeId != peer.Node) && !IsCaughtUp(peer.Node));
     }
 

@@ -223,7 +223,7 @@ public sealed class MembershipChangeTests : IAsyncDisposable
     }
 
     [Test]
-    public async Task An_automatic_change_keeps_the_old_copy_until_the_new_one_is_complete()
+    public async Task A_change_keeps_the_old_copy_until_the_new_one_is_complete([Values] bool isAutomatic)
     {
         var host = await OpenAsync(3);
         for (var slice = 0; slice < 4; slice++) await WriteAsync(host.Store);
@@ -231,11 +231,12 @@ public sealed class MembershipChangeTests : IAsyncDisposable
         await _cluster[3].StopAsync();
         _cluster[3].Through = requests => new HeldNode(requests) { Gate = hangs.Task };
         await _cluster[3].StartAsync();
-        Assert.That(await host.ChangeMembersAsync(Automatic(1, "n0", "n1", "n3"), default), Is.Null);
+        var request = isAutomatic ? Automatic(1, "n0", "n1", "n3") : new MemberRequest { Joins = "n3", Leaves = "n2" };
+        Assert.That(await host.ChangeMembersAsync(request, default), Is.Null);
 
-        // n0 and n1 have everything, which would end the change of an administrator.
-        await TestCluster.UntilAsync(() => host.Status.Change?.Reason.StartsWith("n3 ", StringComparison.Ordinal) == true
-            && host.Status.Change?.Phase == "copying", "only n3 is awaited");
+        // n0 and n1 have everything, and are a majority of the new members.
+        await TestCluster.UntilAsync(() => host.Status.Change is null or { Phase: "copying", Reason: ['n', '3', ..] }, "only n3 is awaited");
+        Assert.That(Members(host), Does.Contain("n2"));
         hangs.SetResult();
         await TestCluster.UntilAsync(() => host.Status.Change is null, "the change is finished");
         Assert.That(Members(host), Is.EqualTo(new[] { "n0", "n1", "n3" }));
