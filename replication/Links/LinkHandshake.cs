@@ -16,6 +16,9 @@ internal static class LinkHandshake
     /// </summary>
     public const uint SurveyVersion = 1000;
 
+    /// <summary>The same for a link from another node, which may only fetch slices with a ticket.</summary>
+    public const uint FetchVersion = 1001;
+
     /// <inheritdoc cref="ConnectAsync(uint, IFrameTransport, LinkTrust, string, Guid, CancellationToken)"/>
     public static Task<NodeIdentity> ConnectAsync(
         IFrameTransport link, LinkTrust trust, string node, Guid volume, CancellationToken cancellation) =>
@@ -40,17 +43,20 @@ internal static class LinkHandshake
     }
 
     /// <summary>The node's side. Sends the refusal before it throws it. Touches no volume before the peer is known.</summary>
-    public static async Task<NodeEntry> AcceptAsync(
+    public static async Task<(NodeEntry Entry, bool IsFromNode)> AcceptAsync(
         IFrameTransport link, LinkTrust trust, INodeVolumes node, CancellationToken cancellation)
     {
         var (input, output) = (link.Input, link.Output);
         var hello = await ReceiveAsync<Hello>(input, FrameKind.Hello, cancellation);
-        if (hello.Version is (< Hello.OldestVersion or > Hello.CurrentVersion) and not SurveyVersion)
+        var isFromNode = hello.Version == FetchVersion;
+        if (link.IsPeerNode && !isFromNode)
+            throw new LinkRefusedException(LinkRefusal.Certificate, "it is for a node, which is not a gateway");
+        if (hello.Version is (< Hello.OldestVersion or > Hello.CurrentVersion) and not (SurveyVersion or FetchVersion))
             await RefuseAsync(output, LinkRefusal.Version, cancellation);
         if (hello.Cluster != trust.Cluster) await RefuseAsync(output, LinkRefusal.Cluster, cancellation);
 
         if (trust.Secret is { } secret) await ChallengeAsync(link, secret, hello, node.Node, cancellation);
-        return await EnterAsync(link, node, hello, cancellation);
+        return (await EnterAsync(link, node, hello, cancellation), isFromNode);
     }
 
     /// <summary>Refuses a peer that has not begun to speak TLS, where that is asked for, in the form it understands.</summary>
@@ -91,7 +97,7 @@ internal static class LinkHandshake
         NodeEntry entry;
         try
         {
-            entry = hello.Version == SurveyVersion ? node.EnterExisting(hello.Volume) : node.Enter(hello.Volume);
+            entry = hello.Version is SurveyVersion or FetchVersion ? node.EnterExisting(hello.Volume) : node.Enter(hello.Volume);
         }
         catch (LinkRefusedException refused)
         {
@@ -101,7 +107,7 @@ internal static class LinkHandshake
 
         try
         {
-            link.Input.HeadBytesMax = FrameLimits.HeadBytesMax;
+            if (hello.Version != FetchVersion) link.Input.HeadBytesMax = FrameLimits.HeadBytesMax;
             var welcome = new Welcome(entry.Requests.Identity.Incarnation);
             await SendAsync(link.Output, FrameKind.Welcome, welcome, cancellation);
             return entry;

@@ -28,16 +28,19 @@ internal sealed class NodeConnection : IJournalReplies, IAsyncDisposable
     private readonly IFrameInput _input;
     private readonly IFrameOutput _output;
     private readonly NodeDispatch _dispatch;
+    private readonly bool _isFromNode;
     private readonly SemaphoreSlim _requests = new(RequestsInFlightMax);
     private readonly CancellationTokenSource _closing = new();
     private readonly CancellationTokenSource _writingEnds;
     private Exception? _failure;
 
-    public NodeConnection(INodeRequests node, IFrameTransport link, TimeProvider time)
+    /// <param name="pulls">Null if the peer is another node, which may only fetch.</param>
+    public NodeConnection(INodeRequests node, IFrameTransport link, TicketKey tickets, SlicePulls? pulls, TimeProvider time)
     {
         _writingEnds = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
         (_node, _input, _output) = (node, link.Input, link.Output);
-        _dispatch = new NodeDispatch(node, _input, _output);
+        _dispatch = new NodeDispatch(node, link, tickets, pulls);
+        _isFromNode = pulls is null;
     }
 
     public async Task RunAsync(CancellationToken connectionClosed)
@@ -50,6 +53,7 @@ internal sealed class NodeConnection : IJournalReplies, IAsyncDisposable
             while (await _input.ReadHeadAsync(_closing.Token))
             {
                 var header = _input.Header;
+                if (_isFromNode && header.Kind != FrameKind.FetchSlice) throw new WireViolationException($"{header.Kind} as a node");
                 if (header.Kind != FrameKind.WriteSlice && header.PayloadBytes != 0)
                     throw new WireViolationException($"{header.Kind} with a payload");
 

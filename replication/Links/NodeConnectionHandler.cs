@@ -12,6 +12,9 @@ public sealed class NodeConnectionHandler(INodeVolumes node, LinkTrust trust, Ti
     /// <summary>A peer that has not authenticated by then is closed.</summary>
     public static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>Other nodes must leave connections for the gateways.</summary>
+    private const int NodeLinksMax = 256;
+
     /// <summary>Peers remembered as already logged.</summary>
     private const int RefusedPeersMax = 1024;
 
@@ -19,6 +22,8 @@ public sealed class NodeConnectionHandler(INodeVolumes node, LinkTrust trust, Ti
     private const byte TlsHandshakeRecord = 22;
 
     private readonly ConcurrentDictionary<(IPAddress?, LinkRefusal), bool> _refused = new();
+    private readonly TicketKey _tickets = TicketKey.Create();
+    private int _nodeLinks;
 
     /// <summary>Serves an accepted connection to its end, and closes it. Does not throw.</summary>
     internal async Task ServeAsync(Socket socket, CancellationToken closed)
@@ -56,9 +61,34 @@ public sealed class NodeConnectionHandler(INodeVolumes node, LinkTrust trust, Ti
 
     private async Task RunAsync(IFrameTransport link, CancellationToken handshake, CancellationToken closed)
     {
-        using var entry = await LinkHandshake.AcceptAsync(link, trust, node, handshake);
+        var (entry, isFromNode) = await LinkHandshake.AcceptAsync(link, trust, node, handshake);
+        using (entry) await (isFromNode ? ServeNodeAsync(link, entry, closed) : ServeGatewayAsync(link, entry, closed));
+    }
+
+    private async Task ServeGatewayAsync(IFrameTransport link, NodeEntry entry, CancellationToken closed)
+    {
+        await using var sources = new SourceLinks(trust, time);
+        await RunAsync(link, entry, new SlicePulls(sources.FetchAsync, entry.Requests.WriteSliceAsync, time), closed);
+    }
+
+    private async Task ServeNodeAsync(IFrameTransport link, NodeEntry entry, CancellationToken closed)
+    {
+        try
+        {
+            if (Interlocked.Increment(ref _nodeLinks) > NodeLinksMax)
+                throw new LinkRefusedException(LinkRefusal.Unavailable, $"it already has {NodeLinksMax} links from other nodes");
+            await RunAsync(link, entry, pulls: null, closed);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _nodeLinks);
+        }
+    }
+
+    private async Task RunAsync(IFrameTransport link, NodeEntry entry, SlicePulls? pulls, CancellationToken closed)
+    {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(entry.Closing, closed);
-        await using var connection = new NodeConnection(entry.Requests, link, time);
+        await using var connection = new NodeConnection(entry.Requests, link, _tickets, pulls, time);
         link.Establish();
         link.InPlace?.Serve(entry.Requests.TryReadCached);
         try

@@ -12,12 +12,14 @@ internal sealed class NodeDispatch
     private readonly INodeRequests _node;
     private readonly IFrameInput _input;
     private readonly IFrameOutput _output;
+    private readonly TicketKey _tickets;
+    private readonly SlicePulls? _pulls;
     private readonly ByteBudget _payloads = new(PayloadBytesInFlightMax);
     private readonly Action<long> _givePayload;
 
-    public NodeDispatch(INodeRequests node, IFrameInput input, IFrameOutput output)
+    public NodeDispatch(INodeRequests node, IFrameTransport link, TicketKey tickets, SlicePulls? pulls)
     {
-        (_node, _input, _output) = (node, input, output);
+        (_node, _input, _output, _tickets, _pulls) = (node, link.Input, link.Output, tickets, pulls);
         _givePayload = _payloads.Give;
     }
 
@@ -30,6 +32,7 @@ internal sealed class NodeDispatch
         {
             FrameKind.WriteSlice => BeginWriteAsync(header, Decode<WriteSliceRequest>(), closing),
             FrameKind.ReadSlice => BeginReadAsync(header, Decode<ReadSliceRequest>(), closing),
+            FrameKind.FetchSlice => BeginReadAsync(header, Authorize(Decode<FetchSliceRequest>()), closing),
             _ => new(RunAsync(header, closing)),
         };
     }
@@ -47,8 +50,14 @@ internal sealed class NodeDispatch
             header, Decode<NodeFreeSpaceRequest>(), (request, _) => new ValueTask<NodeFreeSpace>(_node.FreeSpace(request)), closing),
         FrameKind.HeldVolumes => RunAsync(
             header, Decode<HeldVolumesRequest>(), (request, _) => new ValueTask<HeldVolumes>(_node.HeldVolumes(request)), closing),
+        FrameKind.TicketKey => RunAsync(header, Decode<TicketKeyRequest>(), (_, _) => new ValueTask<TicketKey>(_tickets), closing),
+        FrameKind.PullSlice when _pulls is not null => RunAsync(header, Decode<PullSliceRequest>(), _pulls.RunAsync, closing),
         _ => throw new WireViolationException($"an unknown request {(ushort)header.Kind}"),
     };
+
+    private ReadSliceRequest Authorize(FetchSliceRequest fetch) => _tickets.Allows(fetch)
+        ? new ReadSliceRequest(fetch.Volume, fetch.Slice, 0, fetch.Slice.Length, WantBlockCrcs: false, Checked: false)
+        : throw new WireViolationException("a ticket that is not valid");
 
     private TMessage Decode<TMessage>()
         where TMessage : IWireMessage<TMessage> => WireMessages.Decode<TMessage>(_input.Head);

@@ -103,9 +103,11 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
                 continue;
             }
 
-            var pending = _pending.Remove(header.RequestId);
+            // It stays pending while its payload arrives, so that it times out if the node stops in the middle.
+            var pending = _pending.Find(header.RequestId);
             if (pending is null) throw new WireViolationException($"a reply to the unknown request {header.RequestId}");
             await pending.ReceiveAsync(_input, cancellation);
+            _pending.Remove(header.RequestId);
         }
     }
 

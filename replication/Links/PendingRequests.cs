@@ -23,9 +23,14 @@ internal sealed class PendingRequests(NodeLinkOptions options, TimeProvider time
     }
 
     /// <summary>Null if no request has this id.</summary>
-    public PendingRequest? Remove(ulong id)
+    public PendingRequest? Find(ulong id)
     {
-        lock (_gate) return _pending.Remove(id, out var pending) ? pending : null;
+        lock (_gate) return _pending.GetValueOrDefault(id);
+    }
+
+    public void Remove(ulong id)
+    {
+        lock (_gate) _pending.Remove(id);
     }
 
     public void AbandonAll()

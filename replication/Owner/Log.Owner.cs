@@ -97,4 +97,10 @@ internal static partial class Log
 
     [LoggerMessage(3125, LogLevel.Information, "Volume {Volume}: node {Node} stores nothing any more, and leaves.")]
     public static partial void StorageLeft(ILogger logger, string volume, string node);
+
+    [LoggerMessage(3132, LogLevel.Information, "Node {Node} cannot pull slices from node {Source}: {Cause}. The gateway sends them.")]
+    public static partial void NotRelayed(ILogger logger, string node, string source, string cause);
+
+    [LoggerMessage(3133, LogLevel.Information, "Node {Node} pulls slices from node {Source} again.")]
+    public static partial void RelayedAgain(ILogger logger, string node, string source);
 }

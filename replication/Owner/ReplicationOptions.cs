@@ -5,6 +5,7 @@ using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
+using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner;
 
@@ -23,10 +24,15 @@ public sealed record NodeAddress(string Node, INodeConnector Connector)
     public bool Witness { get; init; }
 
     /// <summary>The host of its address. All nodes that are reached on this machine have the same.</summary>
-    public string Host => Connector.Address[..Math.Max(0, Connector.Address.LastIndexOf(':'))].Trim('[', ']') is { Length: > 0 } host
-        && !(IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address))
-            ? host
-            : OwnHost;
+    public string Host => Source is { Host: var host } && !(IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address))
+        ? host
+        : OwnHost;
+
+    /// <summary>Null for a node without a port.</summary>
+    internal SliceSource? Source => Connector.Address is var address && address.LastIndexOf(':') is > 0 and var colon
+        && int.TryParse(address.AsSpan(colon + 1), out var port)
+        ? new SliceSource(Node, address[..colon].Trim('[', ']'), port)
+        : null;
 
     /// <summary>The node as a member of a new volume.</summary>
     public VolumeMember ToMember() => new(Node, 0) { Witness = Witness };
@@ -48,6 +54,9 @@ public sealed record ReplicationOptions
 
     /// <summary>The nodes are in this process and write to one disk, so that each flush delays the others.</summary>
     public bool NodesShareDisk { get; init; }
+
+    /// <summary>Nodes at loopback addresses pull from each other too. It spares no network port, so it is for tests.</summary>
+    public bool RelaysOnLoopback { get; init; }
 
     /// <summary>
     /// The id of the volume. If the record of this volume is gone, the volume was deleted, and another volume with the same

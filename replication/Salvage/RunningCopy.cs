@@ -1,5 +1,6 @@
 using Gateway.Replication.Checksums;
 using Gateway.Replication.Journal;
+using Gateway.Replication.Links;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
@@ -7,7 +8,7 @@ using Gateway.Replication.Wire;
 namespace Gateway.Replication.Salvage;
 
 /// <summary>A copy on a <see cref="RunningNode"/>.</summary>
-internal sealed class RunningCopy(SurveyLink link, RequestHeader header, CopyHead head) : ISurveyedCopy
+internal sealed class RunningCopy(SingleLink link, RequestHeader header, CopyHead head) : ISurveyedCopy
 {
     /// <summary>An owner that has not been heard for so long has no lease.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(2);
@@ -15,7 +16,7 @@ internal sealed class RunningCopy(SurveyLink link, RequestHeader header, CopyHea
     public CopyHead Head => head;
 
     /// <param name="link">Belongs to the copy from now on, and is closed if this fails.</param>
-    public static async Task<RunningCopy> OpenAsync(string node, Guid volume, SurveyLink link, TimeProvider time, CancellationToken stop)
+    public static async Task<RunningCopy> OpenAsync(string node, Guid volume, SingleLink link, TimeProvider time, CancellationToken stop)
     {
         try
         {
@@ -88,7 +89,7 @@ internal sealed class RunningCopy(SurveyLink link, RequestHeader header, CopyHea
     private static bool MayHaveOwner(TailReply reply) =>
         reply.ReleasedEpoch < reply.HeartbeatEpoch && reply.SinceHeartbeatNanoseconds < Silence.TotalNanoseconds;
 
-    private static Task<FetchReply> FetchAsync(SurveyLink link, RequestHeader header, ulong from, CancellationToken cancellation) =>
+    private static Task<FetchReply> FetchAsync(SingleLink link, RequestHeader header, ulong from, CancellationToken cancellation) =>
         link.AskJournalAsync<FetchReply>(
             new FetchRequest { Header = header, FromIndex = from, ToIndex = ulong.MaxValue, BytesMax = FetchRequest.DefaultBytesMax },
             cancellation);

@@ -42,6 +42,7 @@ public sealed class RunningNode(string name, INodeConnector connector, LinkTrust
         }
     }
 
-    private Task<SurveyLink> ConnectAsync(Guid volume, CancellationToken cancellation) => SurveyLink.ConnectAsync(
+    private Task<SingleLink> ConnectAsync(Guid volume, CancellationToken cancellation) => SingleLink.ConnectAsync(
+        LinkHandshake.SurveyVersion,
         new NodeLinkOptions { Node = name, Volume = volume, Connector = connector, Trust = trust }, time, cancellation);
 }

@@ -29,6 +29,15 @@ public enum FrameKind : ushort
 
     /// <summary>Since version 3.</summary>
     HeldVolumes = 41,
+
+    /// <summary>Since version 5.</summary>
+    TicketKey = 42,
+
+    /// <summary>Since version 5.</summary>
+    PullSlice = 43,
+
+    /// <summary>Since version 5. The only request that a node may make.</summary>
+    FetchSlice = 44,
 }
 
 public static class FrameKinds

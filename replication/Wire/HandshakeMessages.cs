@@ -10,7 +10,10 @@ namespace Gateway.Replication.Wire;
 /// <param name="Nonce">32 random bytes the node's proof must cover.</param>
 public readonly record struct Hello(uint Version, Guid Cluster, Guid Volume, ReadOnlyMemory<byte> Nonce) : IWireMessage<Hello>
 {
-    public const uint CurrentVersion = 4;
+    public const uint CurrentVersion = 5;
+
+    /// <summary>The first version in which a node pulls slices from another.</summary>
+    public const uint RelayVersion = 5;
 
     /// <summary>The first version with short leases and renewals.</summary>
     public const uint ShortLeaseVersion = 4;

@@ -14,6 +14,9 @@ public interface IFrameTransport : IAsyncDisposable
     /// <summary>Null unless both ends are in one process.</summary>
     InPlaceReads? InPlace => null;
 
+    /// <summary>The peer has shown the certificate of a node.</summary>
+    bool IsPeerNode => false;
+
     /// <summary>The handshake has succeeded, so the link may use the threads and the memory that are for trusted peers.</summary>
     void Establish()
     {
@@ -31,6 +34,8 @@ public sealed class StreamTransport(Stream input, Stream output, int outboxBytes
     public IFrameInput Input { get; } = new FrameReader(input, FrameLimits.HandshakeHeadBytesMax);
 
     public IFrameOutput Output { get; } = new FrameOutbox(output, outboxBytesMax);
+
+    public bool IsPeerNode { get; init; }
 
     /// <summary>Called by <see cref="Establish"/>.</summary>
     public Action? Established { private get; init; }

@@ -40,6 +40,14 @@ internal static class SliceWire
         return ids;
     }
 
+    public static void WriteTicket(this WireWriter writer, UInt128 ticket)
+    {
+        writer.WriteUInt64((ulong)(ticket >> 64));
+        writer.WriteUInt64((ulong)(ticket & ulong.MaxValue));
+    }
+
+    public static UInt128 ReadTicket(this ref WireReader reader) => new(reader.ReadUInt64(), reader.ReadUInt64());
+
     public static NodeOutcome ReadOutcome(this ref WireReader reader)
     {
         var outcome = (NodeOutcome)reader.ReadByte();

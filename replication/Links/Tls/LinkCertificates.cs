@@ -8,9 +8,6 @@ namespace Gateway.Replication.Links.Tls;
 /// <remarks>Immutable. Replaced as a whole: links that are being opened go on with what they began with.</remarks>
 internal sealed class LinkCertificates
 {
-    private static readonly Oid ServerUsage = new("1.3.6.1.5.5.7.3.1");
-    private static readonly Oid ClientUsage = new("1.3.6.1.5.5.7.3.2");
-
     private readonly X509Certificate2Collection _authorities;
 
     private LinkCertificates(
@@ -18,6 +15,7 @@ internal sealed class LinkCertificates
     {
         _authorities = authorities;
         Term = CertificateTerm.Of(own, certificate);
+        MayConnect = LinkUsage.AllowsClient(certificate);
         Context = SslStreamCertificateContext.Create(certificate, others, offline: true);
     }
 
@@ -25,6 +23,8 @@ internal sealed class LinkCertificates
 
     /// <summary>For how long our own is valid.</summary>
     public CertificateTerm Term { get; }
+
+    public bool MayConnect { get; }
 
     /// <summary>What is shown to the peer.</summary>
     public SslStreamCertificateContext Context { get; }
@@ -49,10 +49,10 @@ internal sealed class LinkCertificates
     /// <summary>Why a peer's certificate is not trusted; null when it is.</summary>
     /// <param name="peer">The certificate.</param>
     /// <param name="others">What else the peer showed.</param>
-    /// <param name="role">What the peer must be.</param>
+    /// <param name="role">What the peer must be; null for a client, which is a gateway or a node.</param>
     /// <param name="name">Its name; any when null.</param>
     /// <param name="now">The time of the check.</param>
-    public string? WhyRefused(X509Certificate2 peer, X509Certificate2Collection others, LinkRole role, string? name, DateTimeOffset now)
+    public string? WhyRefused(X509Certificate2 peer, X509Certificate2Collection others, LinkRole? role, string? name, DateTimeOffset now)
     {
         using var chain = new X509Chain();
         chain.ChainPolicy = PolicyFor(role, now);
@@ -72,14 +72,15 @@ internal sealed class LinkCertificates
 
         if (LinkIdentity.TryRead(peer) is not { } identity) return "it names no node or gateway";
         if (identity.Cluster != Own.Cluster) return $"it belongs to another cluster, {identity}";
-        if (identity.Role != role) return $"it is for {identity}, which is not a {(role == LinkRole.Node ? "node" : "gateway")}";
+        if (role is null ? identity.Role == LinkRole.Authority : identity.Role != role)
+            return $"it is for {identity}, which is not a {(role == LinkRole.Node ? "node" : "gateway")}";
         return name is not null && identity.Name != name ? $"it is for {identity}, not for {name}" : null;
     }
 
     /// <summary>
     /// Only the cluster's authorities, not the system's; nothing is fetched, for a link must not depend on a web server.
     /// </summary>
-    public X509ChainPolicy PolicyFor(LinkRole peer, DateTimeOffset now)
+    public X509ChainPolicy PolicyFor(LinkRole? peer, DateTimeOffset now)
     {
         var policy = new X509ChainPolicy
         {
@@ -89,12 +90,9 @@ internal sealed class LinkCertificates
             VerificationTime = now.UtcDateTime,
         };
         policy.CustomTrustStore.AddRange(_authorities);
-        policy.ApplicationPolicy.Add(UsageOf(peer));
+        policy.ApplicationPolicy.Add(peer == LinkRole.Node ? LinkUsage.Server : LinkUsage.Client);
         return policy;
     }
-
-    /// <summary>Nodes are servers and gateways clients: the extended key usage alone keeps one from being the other.</summary>
-    public static Oid UsageOf(LinkRole role) => role == LinkRole.Node ? ServerUsage : ClientUsage;
 
     // The chain engine's messages are of little help for the two common causes.
     private static string Describe(X509Chain chain, X509Certificate2 peer, DateTimeOffset now)

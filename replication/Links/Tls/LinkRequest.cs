@@ -20,7 +20,7 @@ internal static class LinkRequest
         var request = WithIdentity(new CertificateRequest(SubjectOf(identity), key, HashAlgorithmName.SHA256), identity);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([LinkCertificates.UsageOf(identity.Role)], true));
+        request.CertificateExtensions.Add(LinkUsage.Of(identity.Role));
         return request;
     }
 

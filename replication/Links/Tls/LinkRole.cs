@@ -6,7 +6,7 @@ public enum LinkRole
     /// <summary>Issues the certificates.</summary>
     Authority,
 
-    /// <summary>Accepts links, and opens none.</summary>
+    /// <summary>Accepts links, and opens them only to fetch slices with a ticket.</summary>
     Node,
 
     /// <summary>Opens links, and accepts none.</summary>

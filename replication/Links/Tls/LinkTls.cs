@@ -45,6 +45,9 @@ public sealed class LinkTls : IAsyncDisposable
 
     internal int PeersOpen => _peers.Count;
 
+    /// <inheritdoc cref="LinkUsage.AllowsClient"/>
+    internal bool MayConnect => _current.MayConnect;
+
     /// <param name="files">Where the certificate is.</param>
     /// <param name="role">What this process is.</param>
     /// <param name="name">Its name; any when null.</param>
@@ -72,7 +75,7 @@ public sealed class LinkTls : IAsyncDisposable
         await _checking;
     }
 
-    /// <summary>The gateway's side: to one node, and no other.</summary>
+    /// <summary>The connecting side: to one node, and no other.</summary>
     /// <param name="connection">Connected; closed with the link, or when there is none.</param>
     /// <param name="node">Name that its certificate must be for.</param>
     /// <param name="outboxBytesMax">Heads that may wait for the node.</param>
@@ -82,14 +85,14 @@ public sealed class LinkTls : IAsyncDisposable
     internal Task<IFrameTransport> ConnectAsync(LinkStream connection, string node, int outboxBytesMax, CancellationToken cancellation) =>
         OpenAsync(connection, LinkRole.Node, node, outboxBytesMax, cancellation);
 
-    /// <summary>The node's side: from any gateway.</summary>
+    /// <summary>The node's side: from any gateway or node.</summary>
     /// <param name="connection">Where a TLS handshake begins.</param>
     /// <param name="outboxBytesMax">Heads that may wait for the gateway.</param>
     /// <param name="cancellation">Cancels the attempt.</param>
     /// <exception cref="LinkRefusedException">The gateway's certificate is not trusted, or it has none.</exception>
     /// <exception cref="IOException">The TLS handshake failed.</exception>
     internal Task<IFrameTransport> AcceptAsync(LinkStream connection, int outboxBytesMax, CancellationToken cancellation) =>
-        OpenAsync(connection, LinkRole.Gateway, null, outboxBytesMax, cancellation);
+        OpenAsync(connection, peer: null, name: null, outboxBytesMax, cancellation);
 
     /// <summary>Looks at the files and at the peers, once.</summary>
     internal void Check()
@@ -110,7 +113,7 @@ public sealed class LinkTls : IAsyncDisposable
     }
 
     private async Task<IFrameTransport> OpenAsync(
-        LinkStream connection, LinkRole peer, string? name, int outboxBytesMax, CancellationToken cancellation)
+        LinkStream connection, LinkRole? peer, string? name, int outboxBytesMax, CancellationToken cancellation)
     {
         var certificates = _current;
         var now = _time.GetUtcNow();
@@ -124,6 +127,10 @@ public sealed class LinkTls : IAsyncDisposable
 
         // Certificates that were reloaded meanwhile may no longer trust it.
         if (!ReferenceEquals(_current, certificates)) _peers.EndIfRefused(entry, _current, now);
-        return new StreamTransport(stream, stream, outboxBytesMax, entry) { Established = connection.Trust };
+        return new StreamTransport(stream, stream, outboxBytesMax, entry)
+        {
+            Established = connection.Trust,
+            IsPeerNode = credentials.Identity.Role == LinkRole.Node,
+        };
     }
 }

@@ -7,10 +7,10 @@ namespace Gateway.Replication.Links.Tls;
 
 /// <summary>One handshake: TLS 1.3, both sides show a certificate, sessions are not resumed.</summary>
 /// <param name="certificates">Our certificate and the trusted authorities.</param>
-/// <param name="peer">What the other side must be: its role is the other one of the two.</param>
+/// <param name="peer">A node if we connect; null if we accept.</param>
 /// <param name="name">Name that it must have; any when null.</param>
 /// <param name="now">The time of the check.</param>
-internal sealed class TlsHandshake(LinkCertificates certificates, LinkRole peer, string? name, DateTimeOffset now)
+internal sealed class TlsHandshake(LinkCertificates certificates, LinkRole? peer, string? name, DateTimeOffset now)
 {
     private string? _cause;
     private PeerCredentials? _credentials;

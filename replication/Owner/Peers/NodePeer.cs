@@ -38,6 +38,7 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
         Slices = new NodeLink(link, this, time, logger);
         Stragglers = new ByteBudget(options.StragglerBytesMax);
         Latency = new LatencyTrack(time);
+        Relay = new PeerRelay(address, Slices, options.RelaysOnLoopback, time, logger);
     }
 
     /// <summary>The node is no member, and counts for no majority. It may receive the journal so that it can become one.</summary>
@@ -71,6 +72,8 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
 
     /// <summary>How long reads from this node take.</summary>
     public LatencyTrack Latency { get; }
+
+    public PeerRelay Relay { get; }
 
     /// <summary>Called when the link for slices is up, because the node may have missed something. Must not block.</summary>
     public Action<NodePeer>? CameBack { get; set; }
@@ -171,14 +174,21 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
     public void LinkUp(NodeLink link, NodeIdentity identity)
     {
         Volatile.Write(ref _incarnation, identity.Incarnation);
-        if (link == _journal) LinkChanged();
-        else CameBack?.Invoke(this);
+        if (link == _journal)
+        {
+            LinkChanged();
+            return;
+        }
+
+        Relay.LinkUp();
+        CameBack?.Invoke(this);
     }
 
     public void LinkDown(NodeLink link)
     {
         if (link == _journal) LinkChanged();
         else _condition = null;
+        if (link == Slices) Relay.LinkDown();
     }
 
     public void JournalReplied(NodeLink link, NodeReply reply)

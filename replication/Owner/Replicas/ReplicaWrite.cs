@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
@@ -25,7 +26,7 @@ internal enum ReplicaWriteState
     Spillable,
 }
 
-/// <summary>Writes one slice to all its nodes.</summary>
+/// <summary>Writes one slice to all its nodes, directly or along a <see cref="RelayChain"/>.</summary>
 /// <remarks>
 /// Any thread; one lock. The buffer is kept until no link reads it. Once the write is finished and the slice is durable or
 /// spilled, every node that turns out not to have the slice is owed it.
@@ -37,16 +38,17 @@ internal sealed class ReplicaWrite
     private readonly SliceBuffer _buffer;
     private readonly SliceNodes _nodes;
     private readonly OwedSlices _owed;
+    private readonly TimeProvider _time;
     private readonly Lock _gate = new();
     private readonly Stage[] _stages;
     private TaskCompletionSource<ReplicaWriteState> _decided = NewDecision();
     private TaskCompletionSource? _answered;
-    private bool _finished;
+    private volatile bool _finished;
     private bool _spilled;
 
-    public ReplicaWrite(VolumeEpoch volume, SliceRef slice, SliceBuffer buffer, SliceNodes nodes, OwedSlices owed)
+    public ReplicaWrite(VolumeEpoch volume, SliceRef slice, SliceBuffer buffer, SliceNodes nodes, OwedSlices owed, TimeProvider time)
     {
-        (_volume, _slice, _buffer, _nodes, _owed) = (volume, slice, buffer, nodes, owed);
+        (_volume, _slice, _buffer, _nodes, _owed, _time) = (volume, slice, buffer, nodes, owed, time);
         _stages = new Stage[nodes.Peers.Length];
     }
 
@@ -59,6 +61,8 @@ internal sealed class ReplicaWrite
         Fenced,
         Failed,
     }
+
+    private WriteSliceRequest Request => new(_volume.Volume, _volume.Epoch, _slice, Replace: false);
 
     /// <summary>
     /// Sends the slice to every node that neither has it nor is receiving it. Completes when the result is certain.
@@ -78,9 +82,16 @@ internal sealed class ReplicaWrite
             }
         }
 
+        Source? source = null;
+        foreach (var slot in RelayChain.Of(_nodes, _slice.Length))
+        {
+            if (send[slot]) source = new Source(_nodes.Peers[slot].Relay, DeliverAsync(slot, source));
+            send[slot] = false;
+        }
+
         for (var slot = 0; slot < send.Length; slot++)
         {
-            if (send[slot]) _ = SendAsync(slot);
+            if (send[slot]) _ = DeliverAsync(slot, source: null);
         }
 
         lock (_gate) Decide();
@@ -150,35 +161,58 @@ internal sealed class ReplicaWrite
     private static TaskCompletionSource<ReplicaWriteState> NewDecision() =>
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private async Task SendAsync(int slot)
+    private static Stage StageOf(NodeOutcome? outcome) => outcome switch
+    {
+        NodeOutcome.Ok => Stage.Durable,
+        NodeOutcome.NoSpace => Stage.NoSpace,
+        NodeOutcome.Fenced => Stage.Fenced,
+        _ => Stage.Failed,
+    };
+
+    private async Task<NodeOutcome?> DeliverAsync(int slot, Source? source)
     {
         var peer = _nodes.Peers[slot];
-        var stage = Stage.Failed;
+        NodeOutcome? outcome = null;
         var isSent = peer.IsUp && peer.Stragglers.TryTake(_slice.Length);
-        if (isSent)
-        {
-            var request = new WriteSliceRequest(_volume.Volume, _volume.Epoch, _slice, Replace: false);
-            var keeper = _nodes.Keeper(_slice.Id);
-            var payload = _buffer.Share() with { IsSpare = keeper is not null && peer != keeper };
-            var answer = await peer.Slices.WriteSliceAsync(request, payload, CancellationToken.None);
-            if (answer.Answered) peer.WriteAnswered();
-            stage = !answer.Answered ? Stage.Failed : answer.Reply.Outcome switch
-            {
-                NodeOutcome.Ok => Stage.Durable,
-                NodeOutcome.NoSpace => Stage.NoSpace,
-                NodeOutcome.Fenced => Stage.Fenced,
-                _ => Stage.Failed,
-            };
-        }
+        if (isSent) outcome = source is { } from && peer.Relay.CanPull(from.Node) ? await RelayAsync(peer, from) : await SendAsync(peer);
+        if (outcome is not null) peer.WriteAnswered();
 
         lock (_gate)
         {
-            _stages[slot] = stage;
+            _stages[slot] = StageOf(outcome);
             if (_finished) OweUnless(slot);
             if (isSent) peer.Stragglers.Give(_slice.Length);
             if (Array.IndexOf(_stages, Stage.Sent) < 0) _answered?.TrySetResult();
             Decide();
         }
+
+        return outcome;
+    }
+
+    private async Task<NodeOutcome?> RelayAsync(NodePeer peer, Source source)
+    {
+        var hop = new RelayHop(source.Node.Load, peer.Relay.Load, _time)
+        {
+            PullAsync = () => peer.Relay.TryPullAsync(Request, source.Node),
+            SendAsync = () => SendAsync(peer).AsTask(),
+            IsAwaited = () => !_finished,
+        };
+        var kept = _buffer.Share();
+        var outcome = await hop.RunAsync(source.Outcome);
+        kept.Release();
+        return outcome;
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<NodeOutcome?> SendAsync(NodePeer peer)
+    {
+        var keeper = _nodes.Keeper(_slice.Id);
+        var payload = _buffer.Share() with { IsSpare = keeper is not null && peer != keeper };
+        var load = _slice.Length >= RelayChain.BytesMin ? peer.Relay.Load : null;
+        var began = load?.Begin(_slice.Length) ?? 0;
+        var answer = await peer.Slices.WriteSliceAsync(Request, payload, CancellationToken.None);
+        load?.End(_slice.Length, began, isDirect: true, isStored: answer.Reply.Outcome == NodeOutcome.Ok);
+        return answer.Answered ? answer.Reply.Outcome : null;
     }
 
     private void Decide()
@@ -220,4 +254,6 @@ internal sealed class ReplicaWrite
             return false;
         });
     }
+
+    private readonly record struct Source(PeerRelay Node, Task<NodeOutcome?> Outcome);
 }

@@ -8,7 +8,7 @@ using Gateway.Replication.Wire;
 namespace Gateway.Replication.Owner.Replicas;
 
 /// <summary>
-/// Writes a slice to all its nodes at the same time. A write is done when the slice is durable on W different nodes. The other nodes
+/// Writes a slice to all its nodes. A write is done when the slice is durable on W different nodes. The other nodes
 /// continue in the background, within a limit, and slices that they miss become owed slices. In a volume with a witness, slices
 /// of file content are spilled if fewer than W nodes answer.
 /// </summary>
@@ -97,7 +97,7 @@ internal sealed class SliceWrites(
         }
 
         var nodes = peers.Layout.NodesOf(slice.Id);
-        var write = new ReplicaWrite(volume, slice, buffer, nodes, owed);
+        var write = new ReplicaWrite(volume, slice, buffer, nodes, owed, time);
         var outcome = await RunAsync(write, nodes.HasWitness, cancellation);
         if (outcome is null)
         {

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Replicas;
 
@@ -68,7 +69,7 @@ internal sealed class TrayWrites(
     {
         Written.Begin(slice);
         _ = buffer.Share();
-        var write = new ReplicaWrite(volume, slice, buffer, tray.Nodes, owed);
+        var write = new ReplicaWrite(volume, slice, buffer, tray.Nodes, owed, time);
         var state = ReplicaWriteState.Short;
         try
         {

@@ -10,7 +10,7 @@ using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Spreading;
 
-/// <summary>Reads slices and stores their parts in shards, at the pace of heal. The gateway relays the bytes.</summary>
+/// <summary>Stores the parts of slices in shards, at the pace of heal. The gateway reads and sends what the nodes cannot pull.</summary>
 /// <remarks>Any thread.</remarks>
 internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, HealPace pace) : IDisposable
 {
@@ -21,6 +21,7 @@ internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, He
     private const int GroupSlicesMax = 128;
 
     private readonly SemaphoreSlim _slots = new(GroupsAtOnce);
+    private readonly ShardPulls _pulls = new(recovered.Identity, peers, recovered.Owed);
     private readonly Lock _gate = new();
     private long _movedBytes;
 
@@ -71,6 +72,7 @@ internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, He
         {
             var needed = group.FindAll(IsNeeded);
             var began = await pace.BeginAsync(needed.Sum(one => one.Slice.Length), cancellation);
+            if (needed is [{ IsSmall: false } large]) needed = await PullAsync(large, cancellation);
             var fetched = await Task.WhenAll(
                 needed.Select(async one => await recovered.Slices.Fetch.FetchAsync(one.Slice, 0, one.Slice.Length, null, cancellation)));
             var problems = await Task.WhenAll(needed.Zip(fetched, (one, read) => StoreAsync(one, read, cancellation)));
@@ -81,6 +83,18 @@ internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, He
         {
             _slots.Release();
         }
+    }
+
+    // Returns what is left to do. A node that has refused the write refuses it again, and is reported then.
+    private async Task<List<Part>> PullAsync(Part part, CancellationToken cancellation)
+    {
+        var outcomes = await Task.WhenAll(part.Shards.Select(async shard =>
+            peers.Find(shard.Node) is { } peer ? await _pulls.RunAsync(peer, shard, part.Slice, replaces: false, cancellation) : null));
+        ImmutableArray<Shard> left = [.. part.Shards.Where((_, at) => outcomes[at] != NodeOutcome.Ok)];
+        if (!left.IsEmpty) return [part with { Shards = left }];
+
+        Interlocked.Add(ref _movedBytes, part.Slice.Length);
+        return [];
     }
 
     private bool IsNeeded(Part part) => NeededSlices.Contains(recovered, part.Slice.Id);

@@ -23,6 +23,8 @@ internal sealed class CopyWindow
     private int _slices = SlicesMin;
     private int _bytes = BytesMin;
 
+    public CopyRoute Route { get; } = new();
+
     /// <summary>The first slices that fit, and at least one.</summary>
     /// <param name="nodes">How many are being healed. They share the largest window, which limits the memory.</param>
     public List<OwedSlice> Take(List<OwedSlice> next, bool isLimited, int nodes)
@@ -34,6 +36,7 @@ internal sealed class CopyWindow
 
     public void Note(List<OwedSlice> window, bool isCopied, TimeSpan taken)
     {
+        if (isCopied) Route.Note(window.Select(one => one.Slice.Length).Where(bytes => bytes >= SmallBytes).Sum(), taken);
         if (!isCopied || taken > 2 * Quick)
         {
             (_slices, _bytes) = (Math.Max(SlicesMin, _slices / 2), Math.Max(BytesMin, _bytes / 2));

@@ -12,6 +12,7 @@ internal sealed class SliceCopying(
     VolumeEpoch volume, VolumePeers peers, IVolumeStore store, SliceFetch fetch, WrittenSlices writtenSlices,
     OwedSlices owed, HealPace pace, TimeProvider time)
 {
+    private readonly ShardPulls _pulls = new(volume, peers, owed);
     private long _slices;
     private long _bytes;
     private int _nodes;
@@ -33,7 +34,8 @@ internal sealed class SliceCopying(
 
             var needed = DropNeedless(peer, batch);
             var began = await pace.BeginAsync(needed.Sum(one => one.Slice.Length), cancellation);
-            var unread = await Task.WhenAll(GroupSmall(needed).Select(group => CopyTogetherAsync(peer, [.. group], cancellation)));
+            var unread = await Task.WhenAll(
+                GroupSmall(needed).Select(group => CopyTogetherAsync(peer, [.. group], window.Route.Pulls, cancellation)));
             var left = needed.Count(one => owed.Owes(peer, one.Slice.Id));
             window.Note(needed, isCopied: left == 0, time.GetElapsedTime(began));
             await pace.RestAsync(began, cancellation);
@@ -59,11 +61,25 @@ internal sealed class SliceCopying(
         slices.GroupBy(one => one.Slice.Length < CopyWindow.SmallBytes ? default : one.Slice.Id);
 
     // Returns those for which it had nothing to deliver.
-    private async Task<IEnumerable<SliceId>> CopyTogetherAsync(NodePeer peer, List<OwedSlice> slices, CancellationToken cancellation)
+    private async Task<IEnumerable<SliceId>> CopyTogetherAsync(
+        NodePeer peer, List<OwedSlice> slices, bool pulls, CancellationToken cancellation)
     {
+        if (pulls && slices is [{ Slice.Length: >= CopyWindow.SmallBytes } large] && await PullAsync(peer, large, cancellation)) return [];
+
         var fetched = await Task.WhenAll(slices.Select(one => FetchAsync(peer, one, cancellation)));
         await Task.WhenAll(fetched.OfType<Fetched>().Select(one => DeliverAsync(peer, one, cancellation)));
         return slices.Where((_, at) => fetched[at] is null).Select(one => one.Slice.Id);
+    }
+
+    // False if the node did not get the bytes.
+    private async Task<bool> PullAsync(NodePeer peer, OwedSlice one, CancellationToken cancellation)
+    {
+        var nodes = peers.Layout.NodesOf(one.Slice.Id);
+        if (!nodes.Contains(peer)) return false;
+
+        var written = await _pulls.RunAsync(peer, nodes.ShardOf(peer), one.Slice, one.Damaged, cancellation);
+        if (written == NodeOutcome.Ok) NoteCopied(peer, one);
+        return written is not null;
     }
 
     // Null if there is nothing to deliver.
@@ -107,8 +123,12 @@ internal sealed class SliceCopying(
         var ((slice, isDamaged), shard, run) = fetched;
         var written = await peer.WriteAsync(volume, shard, slice, run, isDamaged, cancellation);
         run.Release();
-        if (written != NodeOutcome.Ok) return;
+        if (written == NodeOutcome.Ok) NoteCopied(peer, fetched.Owed);
+    }
 
+    private void NoteCopied(NodePeer peer, OwedSlice one)
+    {
+        var (slice, isDamaged) = one;
         owed.Remove(peer, slice.Id);
         if (isDamaged) peer.CountRepair();
         Interlocked.Increment(ref _slices);

@@ -31,6 +31,8 @@ internal sealed class FakeNode(string name) : INodeRequests
 
     public bool IsFull { get; set; }
 
+    public ulong PromisedEpoch { get; set; }
+
     /// <summary>When set, reads wait for it.</summary>
     public Task ReadGate { get; set; } = Task.CompletedTask;
 
@@ -79,6 +81,7 @@ internal sealed class FakeNode(string name) : INodeRequests
             Interlocked.Decrement(ref _writesUnderWay);
         }
 
+        if (request.Epoch < PromisedEpoch) return new WriteSliceReply(NodeOutcome.Fenced, 0);
         if (IsFull) return new WriteSliceReply(NodeOutcome.NoSpace, 0);
 
         if (data.IsSpare) Spares[request.Slice.Id] = true;

@@ -72,7 +72,8 @@ public sealed class NodeConnectionTests
 
     private async Task RunAsync(FakeNode node, Transport link, CancellationToken closed)
     {
-        await using var connection = new NodeConnection(node, link, _time);
+        var pulls = new SlicePulls((_, _) => throw new IOException("no other node"), node.WriteSliceAsync, _time);
+        await using var connection = new NodeConnection(node, link, TicketKey.Create(), pulls, _time);
         await connection.RunAsync(closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

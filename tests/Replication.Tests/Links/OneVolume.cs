@@ -8,4 +8,6 @@ internal sealed class OneVolume(INodeRequests requests) : INodeVolumes
     public string Node => requests.Identity.Node;
 
     public NodeEntry Enter(Guid volume) => new(requests, () => { }, CancellationToken.None);
+
+    public NodeEntry EnterExisting(Guid volume) => Enter(volume);
 }

@@ -57,6 +57,7 @@ internal sealed class TestCluster : IAsyncDisposable
             OwnerAddress = "test",
             RowsDirectory = RowsDirectory,
             ScrubBytesPerSecond = 0,
+            RelaysOnLoopback = true,
         };
         var host = new VolumeHost(
             change?.Invoke(options) ?? options, Control, time ?? BootTimeProvider.Instance, loggers ?? TestLog.Instance);

@@ -17,6 +17,27 @@ public sealed class MessageTests
     }
 
     [Test]
+    public void A_pull_survives_the_wire()
+    {
+        var key = TicketKey.Create();
+        var ticket = Check(key, compare: false).Issue(Volume, Slice);
+        var pull = Check(new PullSliceRequest(new(Volume, 8, Slice with { Id = new(7, 5) }, true), new("n2", "fd00::2", 7000), Slice.Id, ticket));
+        Assert.That(key.Allows(Check(pull.Fetch)));
+        Check(new PullSliceReply(NodeOutcome.Fenced));
+        Assert.That(Check(new PullSliceReply(NodeOutcome.Failed, new string('€', 999)), compare: false).Problem, Has.Length.EqualTo(256));
+    }
+
+    [TestCase("", 7000)]
+    [TestCase("host", 0)]
+    [TestCase("host", 65536)]
+    public void A_source_without_an_address_is_a_violation(string host, int port)
+    {
+        using var writer = new WireWriter();
+        new PullSliceRequest(new(Volume, 8, Slice, false), new("n2", host, port), Slice.Id, 0).Write(writer);
+        Assert.That(() => WireMessages.Decode<PullSliceRequest>(writer.Memory), Throws.TypeOf<WireViolationException>());
+    }
+
+    [Test]
     public void Read_slice_survives_the_wire()
     {
         Check(new ReadSliceRequest(Volume, Slice, SliceLimits.BlockBytes, SliceLimits.BlockBytes, true, false));

@@ -96,7 +96,8 @@ internal sealed class MachineAuthority : IDisposable
     /// <summary>False for certificates that end with the authority, because no renewal would last longer.</summary>
     /// <remarks>The present ones count, whose serials come last. Earlier ones end later if a clock was ahead.</remarks>
     public bool IsDue(IssuedRecord issued, DateTimeOffset now) => issued.Serials.TakeLast(issued.Certificates.Count)
-        .All(serial => serial.Expires - now < CertificateLife - RenewedAfter && serial.Expires < Ends);
+        .All(serial => serial.Expires - now < CertificateLife - RenewedAfter && serial.Expires < Ends)
+        || issued.Certificates.Values.Any(LacksClientUsage);
 
     public void Dispose() => _authority.Dispose();
 
@@ -112,6 +113,13 @@ internal sealed class MachineAuthority : IDisposable
             ]);
         foreach (var certificate in certificates.Values) certificate.Dispose();
         return record;
+    }
+
+    private bool LacksClientUsage(string pem)
+    {
+        if (!_authority.HasIssued(pem)) return false;
+        using var certificate = X509Certificate2.CreateFromPem(pem);
+        return !LinkUsage.AllowsClient(certificate);
     }
 
     private X509Certificate2 Renew(string pem, string key, DateTimeOffset now, TimeSpan life, IPAddress? address = null)

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Gateway.Replication.Links.Tls;
 
 namespace Gateway.Cluster.Machines.Certificates;
 
@@ -41,15 +42,19 @@ internal static class MachineCertificate
             .Any(names => names.EnumerateIPAddresses().Contains(address));
     }
 
-    /// <summary>A request for the same subject, key and extensions, except the one that the signature adds.</summary>
+    /// <summary>A request for the same subject, key and extensions, with today's usage. The signature adds one more.</summary>
     /// <param name="address">Takes the place of the one that it names; null to keep that.</param>
     public static CertificateRequest RequestLike(X509Certificate2 old, IPAddress? address = null)
     {
         var request = new CertificateRequest(old.SubjectName, old.PublicKey, HashAlgorithmName.SHA256);
         foreach (var extension in old.Extensions.Where(extension => extension is not X509AuthorityKeyIdentifierExtension))
         {
-            var changes = address is not null && extension is X509SubjectAlternativeNameExtension;
-            request.CertificateExtensions.Add(changes ? NameOf(address!) : extension);
+            request.CertificateExtensions.Add(extension switch
+            {
+                X509SubjectAlternativeNameExtension when address is not null => NameOf(address),
+                X509EnhancedKeyUsageExtension when LinkIdentity.TryRead(old) is { } holder => LinkUsage.Of(holder.Role),
+                _ => extension,
+            });
         }
 
         return request;

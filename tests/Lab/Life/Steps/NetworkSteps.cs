@@ -8,6 +8,7 @@ internal sealed class NetworkSteps(ClusterLife life)
         new("cut-cluster-link", CutClusterLinkAsync),
         new("cut-client-link", CutClientLinkAsync),
         new("cut-between", CutBetweenAsync),
+        new("cut-relay", () => life.Protection is null && life.Administrator.Members is { Count: 3 } all && !all.Exists(one => one.IsWitness), CutRelayAsync),
         new("change-address", ChangeAddressAsync),
         new("change-subnet", ChangeSubnetAsync),
     ];
@@ -41,6 +42,38 @@ internal sealed class NetworkSteps(ClusterLife life)
         life.Site.Divert(other, one, receiver: null);
         await life.EndureAsync();
         life.Site.EndDiversions();
+    }
+
+    private async Task CutRelayAsync()
+    {
+        // After an earlier fault, the owner sends directly for up to a minute.
+        for (var tries = 1; await StoreEverywhereAsync() > 1.5; tries++)
+        {
+            if (tries == 8) throw new FindingException("The owner sends large writes twice.");
+            await life.Office.WorkAsync(TimeSpan.FromSeconds(10));
+        }
+
+        var owner = await life.Administrator.OwnerAsync();
+        var others = life.Administrator.Members.FindAll(machine => machine != owner);
+        life.Site.Divert(others[0], others[1], receiver: null);
+        life.Site.Divert(others[1], others[0], receiver: null);
+        await StoreEverywhereAsync();
+        life.Site.EndDiversions();
+        await life.Administrator.VerifyAsync();
+        await life.Office.RemoveAsync("relayed");
+    }
+
+    // Returns how often the content has left the owner.
+    private async Task<double> StoreEverywhereAsync()
+    {
+        const int mebibytes = 32;
+        var owner = await life.Administrator.OwnerAsync();
+        var sent = -life.Site.CountSent(owner);
+        await life.Office.StoreAsync("relayed", mebibytes);
+        sent += life.Site.CountSent(owner);
+        await life.Administrator.AwaitAsync("all nodes have the file", ["volume", "show", "files"], volume => volume.GetProperty("nodes").EnumerateArray()
+            .All(node => node.GetProperty("owedSlices").GetInt64() == 0 && node.GetProperty("pendingBytes").GetInt64() < 1 << 20));
+        return (double)sent / (mebibytes << 20);
     }
 
     private async Task ChangeAddressAsync()

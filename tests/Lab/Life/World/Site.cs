@@ -148,6 +148,10 @@ internal sealed class Site : IDisposable
     public void DivertClients(Machine receiver) =>
         AtSwitch("neighbour", "replace", ServiceAddress, "lladdr", HardwareOf(receiver, 1), "dev", ClientBridge, "nud", "permanent");
 
+    /// <summary>The bytes that a machine has sent to the others.</summary>
+    public long CountSent(Machine machine) => long.Parse(
+        HostCommand.Run("ip", [.. Lab.PrefixOf(machine.Number).Skip(1), "cat", "/sys/class/net/eth0/statistics/tx_bytes"]), CultureInfo.InvariantCulture);
+
     public void EndDiversions()
     {
         AtSwitch("neighbour", "flush", "dev", ClientBridge, "nud", "all");

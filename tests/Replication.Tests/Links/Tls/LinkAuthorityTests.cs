@@ -14,14 +14,14 @@ public sealed class LinkAuthorityTests
     public void A_certificate_says_who_it_is_for_and_what_it_may_be_used_for()
     {
         using var authority = LinkAuthority.Make(Cluster, Now, TimeSpan.FromDays(10));
-        foreach (var (role, usage) in new[] { (LinkRole.Node, "1.3.6.1.5.5.7.3.1"), (LinkRole.Gateway, "1.3.6.1.5.5.7.3.2") })
+        foreach (var (role, usage) in new[] { (LinkRole.Node, "1.3.6.1.5.5.7.3.1 1.3.6.1.5.5.7.3.2"), (LinkRole.Gateway, "1.3.6.1.5.5.7.3.2") })
         {
             var issued = authority.Issue(role, "one", Now, TimeSpan.FromDays(1));
             using var certificate = X509Certificate2.CreateFromPem(issued.CertificatePem, issued.KeyPem);
             Assert.That(LinkIdentity.TryRead(certificate), Is.EqualTo(new LinkIdentity(Cluster, role, "one")));
             Assert.That(
                 certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().Single().EnhancedKeyUsages.Cast<Oid>().Select(oid => oid.Value),
-                Is.EqualTo(new[] { usage }));
+                Is.EqualTo(usage.Split(' ')));
             Assert.That(certificate.Extensions.OfType<X509BasicConstraintsExtension>().Single().CertificateAuthority, Is.False);
             using var key = certificate.GetECDsaPublicKey()!;
             Assert.That(key.ExportParameters(false).Curve.Oid.FriendlyName, Is.EqualTo("nistP256").Or.EqualTo("ECDSA_P256"));

@@ -101,15 +101,15 @@ public sealed class LinkTlsTests
     public async Task A_node_is_no_gateway_to_another_node()
     {
         await using var node = await ListenAsync(_certificates.Open(LinkRole.Node, "n1"));
-        await AssertNodeRefusesAsync(node, _certificates.Open(LinkRole.Node, "n2"), "not valid: NotValidForUsage");
+        await AssertNodeRefusesAsync(node, _certificates.Open(LinkRole.Node, "n2"), "which is not a gateway");
     }
 
     [Test]
     public async Task The_name_in_a_certificate_counts_too_when_its_usage_would_do()
     {
-        // An authority that signs whatever it is asked to: a node's name with a client's usage.
+        // An authority that signs whatever it is asked to: an authority's name with a client's usage.
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var issued = IssueByHand(key, new LinkIdentity(TestCertificates.Cluster, LinkRole.Node, "n2"));
+        var issued = IssueByHand(key, new LinkIdentity(TestCertificates.Cluster, LinkRole.Authority, "n2"));
         await using var node = await ListenAsync(_certificates.Open(LinkRole.Node, "n1"));
         await AssertRawClientIsRefusedAsync(node, issued, "which is not a gateway");
     }

@@ -55,6 +55,24 @@ public sealed class CertificateUpkeepTests
     }
 
     [Test]
+    public async Task A_node_certificate_of_an_earlier_version_gets_the_usage_of_a_client_at_once()
+    {
+        var record = Records.Issued(_machines["b"].Own.Key);
+        using var present = X509Certificate2.CreateFromPem((await record.FindAsync(default))!.Certificates["node1"]);
+        var request = MachineCertificate.RequestLike(present);
+        request.CertificateExtensions[^1] = new X509EnhancedKeyUsageExtension([new("1.3.6.1.5.5.7.3.1")], true);
+        using var authority = LinkAuthority.Read(_cluster.Authority.Record.Certificate, SealedKeys.Open(_cluster.Authority.Record.SealedKey, InvitingCluster.Secret));
+        using var old = authority.Sign(request, _cluster.Time.GetUtcNow(), MachineAuthority.CertificateLife);
+        await record.ChangeAsync(one => one! with { Certificates = new Dictionary<string, string>(one.Certificates) { ["node1"] = old.ExportCertificatePem() } }, default);
+
+        await UpkeepAsync();
+
+        var issued = (await record.FindAsync(default))!;
+        using var renewed = X509Certificate2.CreateFromPem(issued.Certificates["node1"]);
+        Assert.That((LinkUsage.AllowsClient(old), LinkUsage.AllowsClient(renewed), _cluster.Authority.IsDue(issued, _cluster.Time.GetUtcNow())), Is.EqualTo((false, true, false)));
+    }
+
+    [Test]
     public async Task A_machine_that_was_off_for_years_starts_with_temporary_certificates()
     {
         var (files, own) = (_cluster.FilesOf("b"), _machines["b"].Own);

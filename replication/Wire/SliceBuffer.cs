@@ -1,8 +1,7 @@
 using Gateway.Replication.Checksums;
 using Gateway.Replication.Slices;
-using Gateway.Replication.Wire;
 
-namespace Gateway.Replication.Owner.Replicas;
+namespace Gateway.Replication.Wire;
 
 /// <summary>
 /// The bytes of one slice while they are sent to several nodes. They are either copied once, or lent by a source. The links

@@ -1,31 +1,33 @@
-using Gateway.Replication.Links;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Wire;
 
-namespace Gateway.Replication.Salvage;
+namespace Gateway.Replication.Links;
 
-/// <summary>One connection to an existing copy. Calls throw an <see cref="IOException"/> if the node does not respond.</summary>
-internal sealed class SurveyLink : IAsyncDisposable
+/// <summary>One connection to an existing copy, which is not opened again when it is lost.</summary>
+/// <remarks>Calls throw an <see cref="IOException"/> if the node does not respond.</remarks>
+internal sealed class SingleLink : IAsyncDisposable
 {
     private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource _closing = new();
     private readonly IFrameTransport _transport;
     private readonly NodeLinkSession _session;
-    private readonly Task _running;
     private readonly string _node;
 
-    private SurveyLink(NodeLinkOptions options, IFrameTransport transport, ulong incarnation, TimeProvider time)
+    private SingleLink(NodeLinkOptions options, IFrameTransport transport, ulong incarnation, TimeProvider time)
     {
         (_transport, _node, Incarnation) = (transport, options.Node, incarnation);
         _session = new NodeLinkSession(options, transport, Hello.CurrentVersion, time);
-        _running = RunAsync();
+        Ended = RunAsync();
     }
 
     public ulong Incarnation { get; }
 
+    public Task Ended { get; }
+
     /// <exception cref="LinkRefusedException">The node has no such copy, is of an older version, or is not trusted.</exception>
-    public static async Task<SurveyLink> ConnectAsync(NodeLinkOptions options, TimeProvider time, CancellationToken cancellation)
+    public static async Task<SingleLink> ConnectAsync(
+        uint version, NodeLinkOptions options, TimeProvider time, CancellationToken cancellation)
     {
         using var timeout = new CancellationTokenSource(ConnectMax, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
@@ -33,9 +35,8 @@ internal sealed class SurveyLink : IAsyncDisposable
         try
         {
             transport = await options.Connector.ConnectAsync(options, either.Token);
-            var identity = await LinkHandshake.ConnectAsync(
-                LinkHandshake.SurveyVersion, transport, options.Trust, options.Node, options.Volume, either.Token);
-            var link = new SurveyLink(options, transport, identity.Incarnation, time);
+            var identity = await LinkHandshake.ConnectAsync(version, transport, options.Trust, options.Node, options.Volume, either.Token);
+            var link = new SingleLink(options, transport, identity.Incarnation, time);
             transport = null;
             return link;
         }
@@ -55,7 +56,7 @@ internal sealed class SurveyLink : IAsyncDisposable
         where TReply : IWireMessage<TReply>
     {
         var answer = await _session.RequestAsync<TRequest, TReply>(kind, request, payloadBytes, cancellation);
-        cancellation.ThrowIfCancellationRequested();
+        if (answer.Payload.IsEmpty) cancellation.ThrowIfCancellationRequested();
         return answer.Answered ? answer : throw new IOException($"the connection to node {_node} was lost");
     }
 
@@ -69,7 +70,7 @@ internal sealed class SurveyLink : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _closing.CancelAsync();
-        await _running;
+        await Ended;
         await _transport.DisposeAsync();
         _closing.Dispose();
     }

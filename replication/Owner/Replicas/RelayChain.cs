@@ -1,0 +1,35 @@
+using Gateway.Replication.Owner.Peers;
+
+namespace Gateway.Replication.Owner.Replicas;
+
+/// <summary>The order in which nodes get a new slice. The owner sends it to the first, and each other pulls it from the one before.</summary>
+internal static class RelayChain
+{
+    /// <summary>A shorter slice takes less time on the line than a further hop would.</summary>
+    public const int BytesMin = 256 << 10;
+
+    /// <summary>Queues within this step count as equal, so that successive slices take the same way.</summary>
+    private const int QueueStep = 4 << 20;
+
+    private static readonly TimeSpan Jitter = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Indexes of <see cref="SliceNodes.Peers"/>. The owner sends directly to the nodes that are not among them.</summary>
+    public static int[] Of(SliceNodes nodes, int bytes)
+    {
+        // With a witness, a node that waits for its source would be taken for overdue, and the slice would be spilled.
+        if (bytes < BytesMin || nodes.HasWitness) return [];
+
+        var ready = 0;
+        foreach (var peer in nodes.Peers) ready += peer.Relay.IsReady ? 1 : 0;
+        return ready < 2 ? [] : Sort(nodes);
+    }
+
+    // The client waits for the first nodes, so a slow one comes last.
+    private static int[] Sort(SliceNodes nodes)
+    {
+        var loads = nodes.Peers.Index().Where(one => one.Item.Relay.IsReady)
+            .Select(one => (one.Index, Load: one.Item.Relay.Load.Current)).ToList();
+        var slow = 2 * loads.Min(one => (TimeSpan?)one.Load.Latency) + Jitter;
+        return [.. loads.OrderBy(one => (one.Load.Bytes / QueueStep, one.Load.Latency > slow)).Select(one => one.Index)];
+    }
+}

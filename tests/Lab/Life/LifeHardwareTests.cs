@@ -1,0 +1,9 @@
+namespace Gateway.Lab.Life;
+
+/// <summary>What spares the line and the disk arm, under faults.</summary>
+[TestFixture, Category("Life")]
+public sealed class LifeHardwareTests
+{
+    [Test]
+    public Task Content_is_relayed_before_and_after_a_machine_is_installed_again() => LifeFixture.FollowAsync("cut-relay reinstall cut-relay");
+}
