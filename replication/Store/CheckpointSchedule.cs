@@ -33,6 +33,9 @@ internal sealed class CheckpointSchedule(
     /// <summary>After this many, no space is on its way back any more: fifteen seconds.</summary>
     private const int PatientTicks = 30;
 
+    /// <summary>Rows of names, inodes and extents have about half of this on average.</summary>
+    private const int LeanRowBytesMax = 128;
+
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
     private volatile Task _running = Task.CompletedTask;
@@ -48,6 +51,7 @@ internal sealed class CheckpointSchedule(
 
     /// <summary>Adding up the slices of the last checkpoint would take too long for each commit.</summary>
     private long _lastBytes;
+    private long? _journalBytesAtRenewal;
     private long _rows;
     private ulong _index;
     private ulong _doubtedThrough;
@@ -60,6 +64,7 @@ internal sealed class CheckpointSchedule(
     {
         (_quietTicks, _rows, _index) = (0, rows.Count, rows.Applied.Index);
         Volatile.Write(ref _journalBytes, journalBytes);
+        _journalBytesAtRenewal ??= journalBytes;
         var due = Volatile.Read(ref _dueAt);
         if (due < 0) Volatile.Write(ref _dueAt, due = FirstDue(rows));
         if (journalBytes + (_failed ? 0 : PaddingBytes) >= due) _ = RunAsync();
@@ -76,7 +81,7 @@ internal sealed class CheckpointSchedule(
         var isDue = KeepsDoubted || ++_quietTicks switch
         {
             PauseTicks => IsNearlyDue || IsMostlyDeleted(_last) || IsMostlyDeleted(_beforeLast),
-            LongPauseTicks => KeptJournalBytes >= RestBytes,
+            LongPauseTicks => RenewsBases() || KeptJournalBytes >= RestBytes,
             _ => false,
         };
         if (!isDue || _failed) return false;
@@ -166,6 +171,19 @@ internal sealed class CheckpointSchedule(
         : _journalBytes + (long)_index * JournalFormat.BlockBytes;
 
     private bool IsMostlyDeleted(Checkpoint? kept) => kept?.Bytes >= options.CheckpointShrunkBytesMin && _rows < kept.Changes / 2;
+
+    // A checkpoint from a burst of small files has their content, which has moved into slices since. Deltas would keep it for years.
+    // The journal since the last renewal pays for this one, so rows that are simply long are not written again at each pause.
+    private bool RenewsBases()
+    {
+        var larger = _beforeLast?.Bytes > _last?.Bytes ? _beforeLast : _last;
+        if (larger is null || larger.Bytes <= LeanRowBytesMax * _rows) return false;
+        if (_journalBytes - _journalBytesAtRenewal < larger.Bytes || !writer.MayContinue(larger)) return false;
+
+        _journalBytesAtRenewal = _journalBytes;
+        Doubt(_last!.Position.Index);
+        return true;
+    }
 
     private long FirstDue(IRowStore rows)
     {

@@ -46,6 +46,26 @@ public sealed class LayeredCheckpointTests
     }
 
     [Test]
+    public async Task Content_that_has_left_the_rows_leaves_the_checkpoints_in_a_long_pause()
+    {
+        const int count = 200;
+        var time = new ManualTime();
+        await using var volume = await Volume.StartAsync(Options, time: time);
+        await ChangeAsync(volume, Enumerable.Range(0, count));
+        foreach (var row in Enumerable.Range(0, count)) await volume.Execute(context => context.Put([1, .. BitConverter.GetBytes(row)], new byte[2000]));
+        for (var round = 0; round < ForgetCheckpoints.Kept; round++) await CheckpointAsync(volume);
+        await ChangeAsync(volume, Enumerable.Range(0, count));
+
+        await TestCluster.UntilAsync(
+            () =>
+            {
+                time.Advance(TimeSpan.FromMilliseconds(500));
+                return volume.Slices.StoredBytes < 3 * count * RowBytes;
+            },
+            "both checkpoints are small");
+    }
+
+    [Test]
     public async Task Layers_of_many_slices_are_merged()
     {
         await using var volume = await StartAsync(120_000, Options with { DeltaSortBytes = 1 << 20 });
