@@ -20,8 +20,8 @@ public sealed record NodeLinkOptions
     /// </summary>
     public int OutboxBytesMax { get; init; } = 16 << 20;
 
-    /// <summary>Requests that wait for an answer.</summary>
-    public int RequestsMax { get; init; } = 512;
+    /// <summary>Requests that wait for an answer. Moves and heal have up to 768 of them, and hedged reads come on top.</summary>
+    public int RequestsMax { get; init; } = 2048;
 
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(3);
 

@@ -40,6 +40,9 @@ public interface ISliceStorage
     ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation);
 
+    /// <inheritdoc cref="IVolumeStore.TryReadAhead"/>
+    bool TryReadAhead(SliceRef slice) => true;
+
     /// <summary>
     /// Reads the slice back from the disks of its replicas: Ok when W of them hold it with the right checksum.
     /// </summary>

@@ -80,6 +80,9 @@ public interface IVolumeStore
     ValueTask<SliceWriteResult> WriteSliceAsync(
         ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default);
 
+    /// <summary>A hint that the slice will be read soon. False if too much is being read ahead: the caller may ask again later.</summary>
+    bool TryReadAhead(SliceRef slice) => true;
+
     /// <summary>Reads part of a slice from any node that has an intact copy. Damaged copies that it meets are repaired.</summary>
     ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default);

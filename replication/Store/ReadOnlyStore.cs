@@ -38,6 +38,8 @@ public abstract class ReadOnlyStore(IVolumeStore present) : IVolumeStore
         ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default) =>
         ValueTask.FromResult(new SliceWriteResult(StoreOutcome.ReadOnly, default));
 
+    public bool TryReadAhead(SliceRef slice) => present.TryReadAhead(slice);
+
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>
         present.ReadSliceAsync(slice, offset, destination, cancellation);

@@ -121,6 +121,8 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
         ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default) =>
         _slices.WriteSliceAsync(data, source, contentClass, cancellation);
 
+    public bool TryReadAhead(SliceRef slice) => _slices.TryReadAhead(slice);
+
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>
         _slices.ReadSliceAsync(slice, offset, destination, cancellation);

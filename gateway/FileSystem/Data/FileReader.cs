@@ -15,6 +15,7 @@ public sealed class FileReader
     private readonly VolumeContext _volume;
     private readonly WriteBack _writeBack;
     private readonly AccessTimes _accessTimes;
+    private readonly ReadAhead _ahead;
 
     internal FileReader(IVolumeStore store, VolumeContext volume, WriteBack writeBack, AccessTimes accessTimes)
     {
@@ -22,6 +23,7 @@ public sealed class FileReader
         _volume = volume;
         _writeBack = writeBack;
         _accessTimes = accessTimes;
+        _ahead = new ReadAhead(store.TryReadAhead);
     }
 
     /// <summary>
@@ -100,6 +102,7 @@ public sealed class FileReader
             {
                 destination = destination[..(int)Math.Min(destination.Length, inode.Size - offset)];
                 bytes = plan.Resolve(rows, id.Number, offset, destination);
+                _ahead.Note(rows, id.Number, offset, bytes, inode.Size);
             }
         }
 

@@ -40,6 +40,8 @@ internal sealed class MajorityReads(IVolumeStore store, Func<bool> isOn) : IVolu
         ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default) =>
         store.WriteSliceAsync(data, source, contentClass, cancellation);
 
+    public bool TryReadAhead(SliceRef slice) => store.TryReadAhead(slice);
+
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>
         store.ReadSliceAsync(slice, offset, destination, cancellation);

@@ -18,6 +18,9 @@ internal sealed class ReadOrder(OwedSlices owed)
     /// </summary>
     private const long QuickTicks = 2 * TimeSpan.TicksPerMillisecond;
 
+    /// <summary>An SSD reads the longest slice in less time, and a spinning disk does not.</summary>
+    private const long SeekTicks = 20 * TimeSpan.TicksPerMillisecond;
+
     /// <summary>The node that is asked first; null when none is up.</summary>
     public NodePeer? Nearest(SliceNodes nodes, SliceId slice, NodePeer? except)
     {
@@ -34,6 +37,15 @@ internal sealed class ReadOrder(OwedSlices owed)
         }
 
         return nearest;
+    }
+
+    /// <summary>For reading ahead, which uses all disks at once. A quick node in this process needs no help.</summary>
+    public NodePeer? Idlest(SliceNodes nodes, SliceId slice)
+    {
+        var order = Of(nodes, slice, except: null);
+        if (order is [{ IsLocal: true, Latency.AverageTicks: < SeekTicks } own, ..]) return own;
+        var best = Math.Max(BestTicks(nodes), SeekTicks);
+        return order.MinBy(peer => (Cost(peer, slice, best), peer.Busy));
     }
 
     /// <summary>The nodes that can answer. Nodes that lack the slice come last.</summary>

@@ -73,6 +73,11 @@ internal sealed class SliceCache(Func<long> bytesMax)
 
     public long Misses => Interlocked.Read(ref _misses);
 
+    public long BytesMax => bytesMax();
+
+    /// <summary>The part of its limit that is left to <see cref="SlicesAhead"/>.</summary>
+    public long AheadBytes { get; set; }
+
     public bool Contains(SliceId slice, int offset)
     {
         lock (_gate) return _blocks.ContainsKey((slice, offset / SliceLimits.BlockBytes));
@@ -108,7 +113,7 @@ internal sealed class SliceCache(Func<long> bytesMax)
     public void Add(CachedRun run)
     {
         List<CachedRun>? evicted = null;
-        var most = bytesMax();
+        var most = Math.Max(0, bytesMax() - AheadBytes);
         lock (_gate)
         {
             var isStreamed = run.Length > LongRunBytes && !_seen.Contains(run.Slice);

@@ -15,6 +15,7 @@ internal sealed class SliceClient : ISliceStorage
     private readonly OwedSlices _owed;
     private readonly SliceWrites _writer;
     private readonly SliceReads _reader;
+    private readonly SlicesAhead _ahead;
     private readonly SliceDiscards _discards;
     private readonly VolumeSpace _space;
 
@@ -36,7 +37,9 @@ internal sealed class SliceClient : ISliceStorage
         Trays = new OpenTrays(volume, peers, opening);
         var trayWrites = new TrayWrites(volume, Trays, opening, Survey, owed, _discards, time);
         _writer = new SliceWrites(volume, peers, owed, _discards, spilled, trayWrites, options, time);
-        _reader = new SliceReads(Fetch, Cache, new PageCacheReads(volume, peers, checksums));
+        var pageCache = new PageCacheReads(volume, peers, checksums);
+        _ahead = new SlicesAhead(Fetch, Cache, pageCache, time);
+        _reader = new SliceReads(Fetch, Cache, pageCache, _ahead);
         _space = new VolumeSpace(peers, owed, Survey, _writer);
     }
 
@@ -88,6 +91,8 @@ internal sealed class SliceClient : ISliceStorage
     public ValueTask<SliceWriteResult> WriteCheckpointSliceAsync(
         ReadOnlyMemory<byte> data, CancellationToken cancellation) =>
         _writer.WriteAsync(data, null, contentClass: null, cancellation);
+
+    public bool TryReadAhead(SliceRef slice) => _ahead.TryBegin(slice);
 
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation) =>

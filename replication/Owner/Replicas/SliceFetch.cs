@@ -43,6 +43,17 @@ internal sealed class SliceFetch(
         SliceRef slice, int start, int length, CancellationToken cancellation) =>
         FetchAsync(new Wanted(slice, start, length, Except: null, IsForReader: true), cancellation);
 
+    /// <summary>One attempt at a whole slice; null if it fails. It uses no rows after its start, so it may outlast the volume.</summary>
+    public async Task<CachedRun?> TryOnceAsync(SliceRef slice)
+    {
+        var nodes = peers.Layout.NodesOf(slice.Id);
+        if (nodes.DataColumns > 1)
+            return (await new PieceFetch(_reads, owed, nodes, slice, null, CancellationToken.None).RunAsync(0, slice.Length)).Run;
+        return _order.Idlest(nodes, slice.Id) is { } peer
+            ? (await _reads.AskAsync(peer, nodes.ShardOf(peer), slice, 0, slice.Length, CancellationToken.None)).Run
+            : null;
+    }
+
     private async ValueTask<(StoreOutcome Outcome, CachedRun? Run)> FetchAsync(Wanted wanted, CancellationToken cancellation)
     {
         var (slice, start, length, except, _) = wanted;

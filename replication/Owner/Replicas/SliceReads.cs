@@ -5,7 +5,7 @@ using Gateway.Replication.Store;
 namespace Gateway.Replication.Owner.Replicas;
 
 /// <summary>Reads slices through a cache of limited size. Reads ahead for sequential readers.</summary>
-internal sealed class SliceReads(SliceFetch fetch, SliceCache cache, PageCacheReads pageCache)
+internal sealed class SliceReads(SliceFetch fetch, SliceCache cache, PageCacheReads pageCache, SlicesAhead ahead)
 {
     /// <summary>Most bytes that are requested from a node at once.</summary>
     public const int FetchBytesMax = 1 << 20;
@@ -28,6 +28,7 @@ internal sealed class SliceReads(SliceFetch fetch, SliceCache cache, PageCacheRe
         if (destination.Length >= LongReadBytes && Cork.IsSet) await Task.Yield();
 
         Interlocked.Add(ref _readBytes, destination.Length);
+        await ahead.TakeAsync(slice.Id, cancellation);
         while (!destination.IsEmpty)
         {
             var copied = cache.Copy(slice.Id, offset, destination.Span);

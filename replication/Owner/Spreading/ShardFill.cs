@@ -14,10 +14,15 @@ namespace Gateway.Replication.Owner.Spreading;
 /// <remarks>Any thread.</remarks>
 internal sealed class ShardFill(RecoveredVolume recovered, VolumePeers peers, HealPace pace) : IDisposable
 {
+    public const int SlicesMax = GroupsAtOnce * GroupSlicesMax;
+
     /// <summary>Of all trays together. A group is one large slice or many small ones, and takes their memory and their pieces'.</summary>
     private const int GroupsAtOnce = 4;
 
-    /// <summary>A group takes about two flushes: the first begins before all have arrived.</summary>
+    /// <summary>
+    /// A group takes about two flushes: the first begins before all have arrived. All groups together must leave room for clients within
+    /// <see cref="Links.NodeLinkOptions.RequestsMax"/>.
+    /// </summary>
     private const int GroupSlicesMax = 128;
 
     private readonly SemaphoreSlim _slots = new(GroupsAtOnce);

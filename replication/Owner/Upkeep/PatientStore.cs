@@ -127,6 +127,8 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default) =>
         WriteLaterAsync(data, source, contentClass, cancellation);
 
+    public bool TryReadAhead(SliceRef slice) => store.TryReadAhead(slice);
+
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>
         store.ReadSliceAsync(slice, offset, destination, cancellation);

@@ -4,6 +4,7 @@ using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Replicas;
+using Gateway.Replication.Owner.Spreading;
 using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
@@ -235,6 +236,47 @@ public sealed class SliceClientTests(LinkKind kind)
         Assert.That(read.AsSpan().SequenceEqual(data.AsSpan(70_000, read.Length)));
         Assert.That(_nodes.Sum(node => node.CheckedReads), Is.GreaterThan(0));
         Assert.That(_peers.Sum(peer => peer.DamageFound), Is.Zero, "its disk is good");
+    }
+
+    [Test]
+    public async Task A_slice_that_is_read_ahead_is_fetched_once_within_half_of_the_cache()
+    {
+        var data = new byte[300_000];
+        new Random(3).NextBytes(data);
+        var (first, second) = ((await _client.WriteSliceAsync(data, null, 0, default)).Slice, (await _client.WriteSliceAsync(data, null, 0, default)).Slice);
+        await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.Count == 2), "all have them");
+
+        Assert.That((_client.TryReadAhead(first), _client.TryReadAhead(first), _client.TryReadAhead(second)), Is.EqualTo((true, true, false)));
+        await TestCluster.UntilAsync(() => _peers.Any(peer => peer.Latency.AverageTicks > 0), "it has arrived");
+        await AssertReadsAsync(first, data, 0, 1000);
+        await AssertReadsAsync(first, data, 200_000, 100_000);
+        Assert.That((_nodes.Sum(node => node.ReadsBegun), _client.Cache.AheadBytes), Is.EqualTo((1, 0L)));
+    }
+
+    [Test]
+    public async Task A_reader_passes_a_read_ahead_that_hangs()
+    {
+        var data = new byte[300_000];
+        var (_, slice) = await _client.WriteSliceAsync(data, null, 0, default);
+        await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.Count == 1), "all have it");
+        foreach (var node in _nodes) node.ReadGate = new TaskCompletionSource().Task;
+        Assert.That(_client.TryReadAhead(slice));
+        await TestCluster.UntilAsync(() => _nodes.Any(node => node.ReadsBegun == 1), "it hangs");
+
+        foreach (var node in _nodes.Where(node => node.ReadsBegun == 0)) node.ReadGate = Task.CompletedTask;
+        await AssertReadsAsync(slice, data, 0, data.Length);
+    }
+
+    [Test]
+    public async Task A_link_has_room_for_clients_beside_moves_and_heal()
+    {
+        var gate = new TaskCompletionSource();
+        _nodes[0].Gate = gate.Task;
+        var write = new WriteSliceRequest(Guid.Empty, 3, new SliceRef(new SliceId(3, 1), 1, Crc32C.Compute([0])), false);
+        var writes = Enumerable.Range(0, ShardFill.SlicesMax + CopyWindow.SlicesMax + NodeConnection.RequestsInFlightMax)
+            .Select(_ => _peers[0].Slices.WriteSliceAsync(write, new LentPayload(new byte[1], null), default).AsTask()).ToList();
+        gate.SetResult();
+        Assert.That((await Task.WhenAll(writes)).Count(answer => !answer.Answered), Is.Zero);
     }
 
     [Test]
