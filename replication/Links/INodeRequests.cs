@@ -14,6 +14,9 @@ public interface INodeRequests
     /// <summary>The identity of the node, which every handshake contains.</summary>
     NodeIdentity Identity { get; }
 
+    /// <summary>Answered from memory.</summary>
+    NodeDisk Disk => default;
+
     /// <summary>
     /// Queues a request of the journal protocol for the volume's journal thread. False when the queue is full: the request is dropped, and
     /// its owner will send it again. A <see cref="RenewRequest"/> is not queued but answered at once.

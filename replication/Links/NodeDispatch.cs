@@ -50,6 +50,7 @@ internal sealed class NodeDispatch
             header, Decode<NodeFreeSpaceRequest>(), (request, _) => new ValueTask<NodeFreeSpace>(_node.FreeSpace(request)), closing),
         FrameKind.HeldVolumes => RunAsync(
             header, Decode<HeldVolumesRequest>(), (request, _) => new ValueTask<HeldVolumes>(_node.HeldVolumes(request)), closing),
+        FrameKind.Disk => RunAsync(header, Decode<NodeDiskRequest>(), (_, _) => new ValueTask<NodeDisk>(_node.Disk), closing),
         FrameKind.TicketKey => RunAsync(header, Decode<TicketKeyRequest>(), (_, _) => new ValueTask<TicketKey>(_tickets), closing),
         FrameKind.PullSlice when _pulls is not null => RunAsync(header, Decode<PullSliceRequest>(), _pulls.RunAsync, closing),
         _ => throw new WireViolationException($"an unknown request {(ushort)header.Kind}"),

@@ -28,6 +28,7 @@ public sealed class BackendNode : IDisposable
     private readonly NodeDirectory _directory;
     private readonly JournalThread _journal;
     private readonly DiskThreads _reads;
+    private readonly NodeHealth _health;
     private readonly Thread _spares;
     private readonly FillPace _pace;
     private readonly AutoResetEvent _spareWanted = new(false);
@@ -63,10 +64,8 @@ public sealed class BackendNode : IDisposable
         var guard = new HistoryGuard(core, _directory, time);
         _journal = new JournalThread(core, log, _directory.Disk, time, logger, WakeSpares, options.Retired, guard.Check, Fail);
         _reads = new DiskThreads("node reads", ReadThreads);
-        Requests = new NodeRequests(
-            Identity, _journal, _directory.Slices, _reads,
-            new NodeHealth(_directory, _journal, () => _hasFailed != 0),
-            options.HeldVolumes);
+        _health = new NodeHealth(_directory, _journal, () => _hasFailed != 0) { DiskKind = options.FindDiskKind() };
+        Requests = new NodeRequests(Identity, _journal, _directory.Slices, _reads, _health, options.HeldVolumes);
         _spares = new Thread(PrepareSpares) { IsBackground = true, Name = "journal segments" };
         _spares.Start();
     }
@@ -149,6 +148,7 @@ public sealed class BackendNode : IDisposable
         if (isFull && !wasFull) Log.Full(_logger, _options.Node);
         _pace.DropSurplus(_directory.Journal);
         FlushCommitMark();
+        _health.DiskKind = _options.FindDiskKind();
         if (_pace.FillAhead(_directory.Journal)) _spareWanted.WaitOne(FillPace.IdleAfter);
         else _spareWanted.WaitOne(isFull || !_directory.Journal.HasAmpleSpace ? SpareTick : AmpleSpareTick);
         return isFull;

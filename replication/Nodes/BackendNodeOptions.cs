@@ -26,6 +26,9 @@ public sealed record BackendNodeOptions
     /// <summary>The mounted file systems, as <see cref="MountTable"/> reads them.</summary>
     public Func<string> ReadMounts { get; init; } = MountTable.Read;
 
+    /// <summary>Called at the start, and every few seconds. It may wait for the disk.</summary>
+    public Func<DiskKind> FindDiskKind { get; init; } = () => DiskKind.Unknown;
+
     /// <summary>Returns the volumes of the node that had an owner. Called from any thread.</summary>
     public Func<Guid[]> HeldVolumes { get; init; } = () => [];
 

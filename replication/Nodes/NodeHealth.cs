@@ -1,3 +1,4 @@
+using Gateway.Replication.Disks;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
@@ -8,6 +9,8 @@ namespace Gateway.Replication.Nodes;
 internal sealed class NodeHealth(NodeDirectory directory, JournalThread journal, Func<bool> hasFailed)
 {
     private readonly SliceStore _slices = directory.Slices;
+
+    public DiskKind DiskKind { get; set; }
 
     public NodeFreeSpace FreeSpace
     {

@@ -17,6 +17,8 @@ internal sealed class NodeRequests(
 
     public NodeIdentity Identity { get; } = identity;
 
+    public NodeDisk Disk => new(health.DiskKind);
+
     public bool TryPostJournal(NodeRequest request, ulong requestId, IJournalReplies replies) =>
         journal.TryPost(new JournalWork(Resolve(request), requestId, replies, null));
 

@@ -1,3 +1,4 @@
+using Gateway.Replication.Disks;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Quorum;
@@ -37,6 +38,7 @@ internal static class NodeStandingView
             OwedBytes = owed?.EstimateBytesOf(peer) ?? 0,
             LastAnswerSeconds = sinceReply.TotalSeconds,
             AvailableBytes = peer.AvailableBytes,
+            DiskKind = DiskKinds.NameOf(peer.DiskKind ?? DiskKind.Unknown),
             SliceCount = condition.SliceCount,
             SliceBytes = condition.SliceBytes,
             DamageFound = peer.DamageFound + condition.EntryDamageFound,

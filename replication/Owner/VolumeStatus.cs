@@ -188,6 +188,9 @@ public sealed record NodeStanding
     /// <summary>Bytes of slices that the node has not answered yet. Those that it refuses become owed.</summary>
     public long PendingBytes { get; init; }
 
+    /// <inheritdoc cref="Disks.DiskKinds.NameOf"/>
+    public string? DiskKind { get; init; }
+
     public required double LastAnswerSeconds { get; init; }
 
     /// <inheritdoc cref="NodePeer.AvailableBytes"/>

@@ -17,13 +17,15 @@ internal sealed class NodeChoice(NodeMap map, Random random)
     /// <summary>Returns up to <paramref name="count"/> nodes; fewer if there are no more.</summary>
     /// <param name="kept">The nodes of the other shards.</param>
     /// <param name="rank">Lower ranks are taken first. Null for a node that cannot be taken.</param>
-    public List<string> Choose(Protection protection, IReadOnlyList<string> kept, int count, Func<NodeFacts, int?> rank)
+    /// <param name="isSmall">Among nodes that are equally far apart, the fast tier is taken first. Otherwise it is taken last.</param>
+    public List<string> Choose(
+        Protection protection, IReadOnlyList<string> kept, int count, Func<NodeFacts, int?> rank, bool isSmall = false)
     {
         if (count == 0) return [];
 
         var windows = Enumerable.Range(0, Draws).Select(_ => Window(kept));
         var sets = (_ring.Count > AnywhereMax ? windows.Append(_ring) : windows)
-            .Select(window => (IsNear: window != _ring, Nodes: Draw(window, map.PerDomainMax(protection), kept, count, rank)));
+            .Select(window => (IsNear: window != _ring, Nodes: Draw(window, protection, kept, count, rank, isSmall)));
         return [.. sets.MaxBy(set => (
             set.Nodes.Count, -set.Nodes.Sum(node => rank(node)), set.IsNear, set.Nodes.Min(node => (double?)RoomOf(node))))
             .Nodes.Select(node => node.Name)];
@@ -48,14 +50,17 @@ internal sealed class NodeChoice(NodeMap map, Random random)
         return [.. Enumerable.Range(first, Neighbours).Select(at => _ring[at % _ring.Count])];
     }
 
-    private List<NodeFacts> Draw(List<NodeFacts> window, int perDomain, IReadOnlyList<string> kept, int count, Func<NodeFacts, int?> rank)
+    private List<NodeFacts> Draw(
+        List<NodeFacts> window, Protection protection, IReadOnlyList<string> kept, int count, Func<NodeFacts, int?> rank, bool isSmall)
     {
+        var (perDomain, sparesFastTier) = (map.PerDomainMax(protection), map.SparesFastTier(protection));
         var taken = kept.Select(node => map[node]).ToList();
         var left = window.Where(node => !kept.Contains(node.Name) && rank(node) is not null)
-            .OrderBy(node => -Math.Log(1 - random.NextDouble()) / (node.Node.Weight * Math.Max(1, node.FreeBytes))).ToList();
+            .OrderBy(node => node.IsFastTier != isSmall)
+            .ThenBy(node => -Math.Log(1 - random.NextDouble()) / (node.Node.Weight * Math.Max(1, node.FreeBytes))).ToList();
         while (taken.Count < kept.Count + count)
         {
-            left.RemoveAll(node => InDomain(node) >= perDomain);
+            left.RemoveAll(node => InDomain(node) >= (sparesFastTier && node.IsFastTier ? 1 : perDomain));
             if (left.MinBy(node => (rank(node), InDomain(node), Sharing(taken, node, 2), Sharing(taken, node, 1))) is not { } best) break;
 
             left.Remove(best);

@@ -8,10 +8,19 @@ public sealed record NodeFacts(StorageNode Node, Presence Presence)
     /// <summary>Its share of the free space of its file system.</summary>
     public long FreeBytes { get; init; }
 
+    /// <summary>It is on an SSD, and its host has a spinning disk too. So it is kept for the journal and small slices.</summary>
+    public bool IsFastTier { get; init; }
+
+    /// <summary>Free space of the fast tier that is left to journal, rows and etcd. It is not in <see cref="FreeBytes"/>.</summary>
+    public long HeadroomBytes { get; init; }
+
     /// <summary>What it must free before it has space: for its reserve, and for what it is owed.</summary>
     public long LackingBytes { get; init; }
 
     public long UsedBytes { get; init; }
+
+    /// <summary>Its share of the size of its file system; 0 while it is down.</summary>
+    public long TotalBytes { get; init; }
 
     public long OwedBytes { get; init; }
 

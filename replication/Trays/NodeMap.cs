@@ -5,7 +5,15 @@ public sealed class NodeMap
 {
     private readonly Dictionary<string, NodeFacts> _byName;
 
+    /// <summary>The number of nodes outside the fast tier in each domain, whether they work or not.</summary>
+    private readonly int[] _bulkSizes;
+
     public NodeMap(IReadOnlyList<NodeFacts> nodes)
+        : this(nodes, null)
+    {
+    }
+
+    private NodeMap(IReadOnlyList<NodeFacts> nodes, int[]? bulkSizes)
     {
         Nodes = nodes;
         _byName = nodes.ToDictionary(node => node.Name);
@@ -14,6 +22,8 @@ public sealed class NodeMap
             : active.Where(node => node.Disk != Guid.Empty).DistinctBy(node => node.Disk).Count() > 1 ? FailureDomain.Disk
             : FailureDomain.Node;
         DomainSizes = [.. active.CountBy(node => DomainOf(node.Name)).Select(domain => domain.Value)];
+        var bulk = nodes.Where(node => node is { IsFastTier: false, Node.State: StorageState.Active or StorageState.Lost });
+        _bulkSizes = bulkSizes ?? [.. bulk.CountBy(node => DomainOf(node.Name)).Select(domain => domain.Value)];
     }
 
     public IReadOnlyList<NodeFacts> Nodes { get; }
@@ -33,6 +43,16 @@ public sealed class NodeMap
         FailureDomain.Disk when this[node].Disk != Guid.Empty => this[node].Disk.ToString(),
         _ => node,
     };
+
+    /// <summary>Some nodes of the same layout.</summary>
+    public NodeMap With(IReadOnlyList<NodeFacts> nodes) => new(nodes, _bulkSizes);
+
+    /// <summary>
+    /// True if the other nodes are enough for a tray. The fast tier then takes no second shard of a domain: the content of a dead host
+    /// would fill the SSDs of the others.
+    /// </summary>
+    public bool SparesFastTier(Protection protection) => PerDomainMax(protection) is var perDomain
+        && _bulkSizes.Sum(size => Math.Min(size, perDomain)) >= protection.Width;
 
     /// <summary>How many shards of a tray the active nodes can take, with so many in each domain.</summary>
     public int Places(int perDomain) => DomainSizes.Sum(size => Math.Min(size, perDomain));
@@ -58,11 +78,29 @@ public sealed class NodeMap
     public long Fits(Protection protection)
     {
         var copies = protection.AsCopies;
+        var domains = Nodes.Where(node => node.Stays).GroupBy(node => DomainOf(node.Name)).ToList();
+        if (!SparesFastTier(copies)) return Fits(copies, domains.ConvertAll(domain => domain.Select(node => node.FreeBytes).ToArray()));
+
+        // An SSD whose spinning disk has failed does not limit the volume either.
+        var withBulk = domains.FindAll(domain => domain.Any(node => !node.IsFastTier));
+        return Math.Max(Fits(copies, domains.ConvertAll(PlacesOf)), Fits(copies, withBulk.ConvertAll(PlacesOf)));
+    }
+
+    // The fast tier adds its space to that of the smallest other node, and is no place of its own.
+    private static long[] PlacesOf(IEnumerable<NodeFacts> domain)
+    {
+        var areFast = domain.ToLookup(node => node.IsFastTier, node => node.FreeBytes);
+        var places = areFast[false].Order().DefaultIfEmpty().ToArray();
+        places[0] += areFast[true].Sum();
+        return places;
+    }
+
+    private long Fits(Protection copies, List<long[]> domains)
+    {
         var perDomain = PerDomainMax(copies);
-        var domains = Nodes.Where(node => node.Stays).GroupBy(node => DomainOf(node.Name), node => node.FreeBytes).ToList();
 
         // While too few nodes are left for all copies, content is written to those that are.
-        var width = Math.Min(copies.Width, domains.Sum(domain => Math.Min(domain.Count(), perDomain)));
+        var width = Math.Min(copies.Width, domains.Sum(domain => Math.Min(domain.Length, perDomain)));
         if (width == 0) return 0;
 
         var (fits, tooMuch) = (0L, domains.Sum(domain => domain.Sum()) / width + 1);
@@ -89,7 +127,7 @@ public sealed class NodeMap
         }
 
         bool IsEnough(long deleted) =>
-            new NodeMap([.. Nodes.Select(node => node with { FreeBytes = LackingOn(node) <= deleted ? 1 : 0 })]).Fits(protection) > 0;
+            With([.. Nodes.Select(node => node with { FreeBytes = LackingOn(node) <= deleted ? 1 : 0 })]).Fits(protection) > 0;
     }
 }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Gateway.Replication.Disks;
 
 namespace Gateway.Replication.Trays;
 
@@ -17,6 +18,10 @@ public sealed record StorageNode(string Name, string Location)
     public double Weight { get; init; } = 1;
 
     public StorageState State { get; init; }
+
+    /// <summary>As the node last reported it. It is recorded, so that a new owner knows it of nodes that are down.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DiskKind Kind { get; init; }
 
     public static bool IsLocation(string text) => text.Split('/') is { Length: <= PartsMax } parts && parts.All(
         part => part.Length is > 0 and <= PartLengthMax && part.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' or ':'));

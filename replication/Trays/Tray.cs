@@ -16,6 +16,9 @@ public sealed record Tray(TrayId Id, long OpenedSecond, ImmutableArray<Shard> Sh
     /// <summary>The number of its <see cref="ContentClass"/>.</summary>
     public byte Class { get; init; }
 
+    /// <summary>Its slices are below <see cref="Tiers.SmallBytes"/> on average. This is counted, and not part of the row.</summary>
+    public bool IsSmall { get; init; }
+
     public Protection Protection => new(Shards[0].DataColumns, Shards.Length - Shards[0].DataColumns);
 
     public IEnumerable<Shard> AllShards => Shards.Concat(Pending);

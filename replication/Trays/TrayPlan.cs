@@ -20,6 +20,8 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
     /// <summary>Trays of these have another protection than that of the volume.</summary>
     public IReadOnlyList<ContentClass> Classes { get; init; } = [];
 
+    private TierMoves TierMoves => field ??= new(map, Takes, UsedOf);
+
     /// <summary>Why a tray should change, whether that is possible or not; null if it is as it should be.</summary>
     public MoveReason? FindReason(Tray tray, bool isCold)
     {
@@ -47,38 +49,47 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
             : Note(new TrayChange(tray, [.. target.OrderBy(shard => shard.Column)], reason, bytes));
     }
 
-    /// <summary>Moves a shard from a full node to an empty one. Null if the tray has none that is worth it.</summary>
+    /// <summary>Moves a shard to its tier, or from a full node to an empty one. Null if the tray has none that is worth it.</summary>
     public TrayChange? Balance(Tray tray, long bytes)
     {
-        if (tray.Shards.Any(shard => map[shard.Node].Presence != Presence.Up)) return null;
-
+        if (NextNumber(tray) >= Shard.NumberMax || tray.Shards.Any(shard => map[shard.Node].Presence != Presence.Up)) return null;
         var size = bytes / tray.Protection.DataColumns;
-        var fullest = tray.Shards.MaxBy(shard => FillOf(map[shard.Node], 0));
-        var (from, others) = (map[fullest.Node], tray.Shards.Remove(fullest));
-        var chosen = _choice.Choose(tray.Protection, [.. others.Select(shard => shard.Node)], 1, node =>
-            Takes(node, size) && (node.Disk != from.Disk || node.Disk == Guid.Empty)
-            && FillOf(from, 0) - FillOf(node, 0) > Imbalance && FillOf(from, -size) >= FillOf(node, size)
-            && map.Survives(others.Select(shard => shard.Node).Append(node.Name), tray.Protection.DataColumns) >= SurvivesOf(tray)
-                ? 0
-                : null);
-        if (chosen is not [var node] || NextNumber(tray) >= Shard.NumberMax) return null;
+        if ((TierMoves.Find(tray, bytes) ?? FindEmptier(tray, size)) is not var (moved, target)) return null;
 
-        _planned[from.Name] = _planned.GetValueOrDefault(from.Name) - size;
+        _planned[moved.Node] = _planned.GetValueOrDefault(moved.Node) - size;
         return Note(new TrayChange(
-            tray, tray.Shards.Replace(fullest, fullest with { Node = node, Number = NextNumber(tray) }), MoveReason.Balance, bytes));
+            tray, tray.Shards.Replace(moved, moved with { Node = target.Name, Number = NextNumber(tray) }), MoveReason.Balance, bytes));
     }
+
+    /// <summary>Above any fill: large trays leave an SSD first, then old ones. Null if no shard can move to its tier.</summary>
+    public double? RankTierMove(Tray tray, long bytes) =>
+        TierMoves.Find(tray, bytes) is null ? null : tray.IsSmall ? uint.MaxValue - tray.OpenedSecond : double.MaxValue;
 
     /// <summary>How full the fullest node of a tray is, from 0 to 1 at weight 1.</summary>
     public double FillOf(Tray tray) => tray.Shards.Max(shard => FillOf(map[shard.Node], 0));
 
     public bool IsUneven()
     {
-        var fills = map.Nodes.Where(node => node is { Stays: true, Presence: Presence.Up }).Select(node => FillOf(node, 0)).ToList();
+        var fills = map.Nodes.Where(node => node is { Stays: true, Presence: Presence.Up, IsFastTier: false })
+            .Select(node => FillOf(node, 0)).ToList();
         return fills.Count > 1 && fills.Max() - fills.Min() > Imbalance;
     }
 
     private static IEnumerable<int> ColumnsOf(Protection shape) =>
         Enumerable.Range(0, shape.Width).Select(column => shape.IsCoded ? column : 0);
+
+    private (Shard Shard, NodeFacts Target)? FindEmptier(Tray tray, long size)
+    {
+        var fullest = tray.Shards.MaxBy(shard => FillOf(map[shard.Node], 0));
+        var (from, others) = (map[fullest.Node], tray.Shards.Remove(fullest));
+        var chosen = _choice.Choose(tray.Protection, [.. others.Select(shard => shard.Node)], 1, node =>
+            !node.IsFastTier && Takes(node, size) && (node.Disk != from.Disk || node.Disk == Guid.Empty)
+            && FillOf(from, 0) - FillOf(node, 0) > Imbalance && FillOf(from, -size) >= FillOf(node, size)
+            && map.Survives(others.Select(shard => shard.Node).Append(node.Name), tray.Protection.DataColumns) >= SurvivesOf(tray)
+                ? 0
+                : null);
+        return chosen is [var target] ? (fullest, map[target]) : null;
+    }
 
     // A coded tray stays coded if the cold age is raised.
     private Protection Wanted(Tray tray, bool isCold)
@@ -101,7 +112,8 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
 
         var leaving = crowd.MinBy(shard => map[shard.Node].FreeBytes);
         List<string> kept = [.. tray.Shards.Remove(leaving).Select(shard => shard.Node)];
-        if (_choice.Choose(tray.Protection, kept, 1, node => TakesAlone(node, tray, bytes) ? 0 : null) is not [var chosen]) return null;
+        if (_choice.Choose(tray.Protection, kept, 1, node => TakesAlone(node, tray, bytes) ? 0 : null, tray.IsSmall) is not [var chosen])
+            return null;
 
         var target = tray.Shards.Replace(leaving, leaving with { Node = chosen, Number = NextNumber(tray) });
         return Note(new TrayChange(tray, target, MoveReason.Protect, bytes));
@@ -111,8 +123,11 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
 
     private uint NextNumber(Tray tray) => Math.Max(tray.NextNumber, numberMin);
 
+    private long UsedOf(NodeFacts node) => node.UsedBytes + _planned.GetValueOrDefault(node.Name);
+
+    // The fast tier is not balanced against the others.
     private double FillOf(NodeFacts node, long more) =>
-        (node.UsedBytes + _planned.GetValueOrDefault(node.Name) + more) / (node.Node.Weight * Math.Max(1, node.UsedBytes + node.FreeBytes));
+        node.IsFastTier ? 0 : (UsedOf(node) + more) / (node.Node.Weight * Math.Max(1, node.UsedBytes + node.FreeBytes));
 
     private bool Takes(NodeFacts node, long bytes) =>
         node is { Stays: true, Presence: Presence.Up } && node.FreeBytes - _planned.GetValueOrDefault(node.Name) >= bytes + FreeBytesMin;
@@ -168,7 +183,7 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
         var number = NextNumber(tray);
         var count = number + shape.Width >= Shard.NumberMax ? 0 : missing.Count;
         var nodes = _choice.Choose(
-            shape, [.. target.Select(shard => shard.Node)], count, node => IsFree(node, bytes / shape.DataColumns) ? 0 : null);
+            shape, target.ConvertAll(shard => shard.Node), count, node => IsFree(node, bytes / shape.DataColumns) ? 0 : null, tray.IsSmall);
         target.AddRange(nodes.Select((node, at) => new Shard(node, number + (uint)at, shape.DataColumns, missing[at])));
         return missing[nodes.Count..];
 

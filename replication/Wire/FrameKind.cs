@@ -38,6 +38,9 @@ public enum FrameKind : ushort
 
     /// <summary>Since version 5. The only request that a node may make.</summary>
     FetchSlice = 44,
+
+    /// <summary>Since version 5.</summary>
+    Disk = 45,
 }
 
 public static class FrameKinds

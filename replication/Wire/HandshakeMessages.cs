@@ -12,7 +12,7 @@ public readonly record struct Hello(uint Version, Guid Cluster, Guid Volume, Rea
 {
     public const uint CurrentVersion = 5;
 
-    /// <summary>The first version in which a node pulls slices from another.</summary>
+    /// <summary>The first version in which a node pulls slices from another, and reports the kind of its disk.</summary>
     public const uint RelayVersion = 5;
 
     /// <summary>The first version with short leases and renewals.</summary>

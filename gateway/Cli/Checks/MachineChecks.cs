@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
 using Gateway.Cli.Printing;
+using Gateway.Cluster.Machines;
+using Gateway.Replication.Disks;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Checks;
@@ -27,13 +29,21 @@ internal static partial class MachineChecks
         yield return AdjTimeX(new byte[256]) is >= 0 and < ClockNotSynchronised
             ? new(Verdict.Ok, "clock", "synchronised")
             : new(Verdict.Warning, "clock", "not synchronised, so file times may be wrong", "sudo timedatectl set-ntp true");
-        yield return CheckDisk(options.Process.DataDirectory);
-    }
-
-    private static Finding CheckDisk(string data)
-    {
+        var data = options.Process.DataDirectory;
         var existing = data;
         while (!Path.Exists(existing)) existing = Path.GetDirectoryName(existing)!;
+        yield return CheckDisk(data, existing);
+        foreach (var (path, kind) in FindKinds(data, existing).Distinct())
+            yield return new(Verdict.Ok, "kind", $"{path} is {DiskKindText.Describe(DiskKinds.NameOf(kind))}");
+    }
+
+    private static IEnumerable<(string Path, DiskKind Kind)> FindKinds(string data, string existing) => MachineNode.Slots
+        .Select(node => new DirectoryInfo(Path.Combine(data, node.Name))).Where(directory => directory.Exists)
+        .Select(directory => (Path.GetDirectoryName(directory.LinkTarget) ?? data, DiskKinds.Find(directory.FullName)))
+        .DefaultIfEmpty((data, DiskKinds.Find(existing)));
+
+    private static Finding CheckDisk(string data, string existing)
+    {
         if (!Directory.Exists(existing) || Access(existing, MayWriteAndEnter) != 0)
         {
             return new(

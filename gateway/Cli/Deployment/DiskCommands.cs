@@ -16,11 +16,15 @@ internal sealed class DiskCommands(Verbs verbs)
     private readonly Argument<string> _path = Verbs.Argument("PATH", "the directory at which the disk is mounted");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
 
+    private readonly Option<string> _kind = Verbs.Option<string>("--kind", "ssd, hdd for a spinning disk, or auto to detect it", "KIND")
+        .AcceptOnlyFromAmong("ssd", "hdd", "auto");
+
     public Command Disk() => new("disk", "Manage the disks of this machine")
     {
-        verbs.Make("add", "Store content on another disk, and spread the volume", [_path, verbs.Volume, _yes, verbs.Json], AddAsync),
+        verbs.Make("add", "Store content on another disk, and spread the volume", [_path, _kind, verbs.Volume, _yes, verbs.Json], AddAsync),
         verbs.Make("list", "List the disks of this machine", [verbs.Json], ListAsync),
         verbs.Make("show", "Show a disk of this machine", [_path, verbs.Json], ShowAsync),
+        verbs.Make("set", "Say whether a disk is an SSD or spins", [_path, _kind, verbs.Json], SetAsync),
         verbs.Make("remove", "Move the content off a disk, or rebuild it, and forget the disk", [_path, _yes, verbs.Json], RemoveAsync),
     };
 
@@ -28,8 +32,8 @@ internal sealed class DiskCommands(Verbs verbs)
     {
         var list = await run.AskAsync<DiskList>($"GET disks");
         run.Print(
-            list, "disk,nodes,size,free,state",
-            list.Items.Select(disk => (object?[])[disk.Path, NodesOf(disk), SizeOf(disk), FreeOf(disk), StateOf(disk)]));
+            list, "disk,nodes,size,free,state,kind",
+            list.Items.Select(disk => (object?[])[disk.Path, NodesOf(disk), SizeOf(disk), FreeOf(disk), StateOf(disk), disk.Kind]));
     }
 
     private static string StateOf(DiskReport disk) => disk.Problem is null ? disk.State : $"{disk.State}: it {PlainText.Of(disk.Problem)}";
@@ -57,6 +61,10 @@ internal sealed class DiskCommands(Verbs verbs)
         return leaving.Port is null && left < 3 ? $" With {CountText.Format(left, "disk")} left, the loss of one can lose files." : "";
     }
 
+    private static IEnumerable<string> DescribeKinds(Invocation run, List<DiskReport> disks) =>
+        disks.Where(disk => disk.Kind is null && disks.Exists(other => other.Kind is not null)).Select(disk =>
+            $"The kind of {disk.Path} is unknown. To set it: {run.FormatCommand($"disk set {ShellWord.Quote(disk.Path)} --kind KIND")}");
+
     private string PathOf(Invocation run) =>
         Path.TrimEndingDirectorySeparator(run.IsLocal && run.Get(_path) != "" ? Path.GetFullPath(run.Get(_path)) : run.Get(_path));
 
@@ -68,16 +76,17 @@ internal sealed class DiskCommands(Verbs verbs)
         if (volume.Layout is null && !run.Get(_yes))
             await LayoutCommands.ConfirmAsync(run, $"{SizeNote} {LayoutCommands.DescribeSpreading(volume.Name)}", volume.Name);
 
-        var disk = (await run.AskAsync<DiskList>($"POST disks", new NewDisk(path))).Items[0];
+        var disk = (await run.AskAsync<DiskList>($"POST disks", new NewDisk(path, Kind: run.Get(_kind)))).Items[0];
         await run.SendAsync($"POST volumes/{volume.Name}/layout", new LayoutChange { Spreads = true, Joins = disk.Nodes[0] });
-        var count = (await run.AskAsync<DiskList>($"GET disks")).Items.Count(one => one.State == "up");
+        var working = (await run.AskAsync<DiskList>($"GET disks")).Items.Where(one => one.State == "up").ToList();
         string[] note = disk.Port is { } port ? [$"The other machines must reach TCP port {port} of this one."]
-            : count < 3 ? ["To survive the loss of any disk, this machine needs three."]
+            : working.Count < 3 ? ["To survive the loss of any disk, this machine needs three."]
             : [];
         run.Report(
             disk,
             [
                 $"Added {disk.Path} as {disk.Nodes[0]}. Have it mounted at every start of this machine.", .. note,
+                .. DescribeKinds(run, working),
                 $"To see the space and the protection: {run.FormatCommand($"volume show {volume.Name}")}",
             ]);
     }
@@ -91,7 +100,15 @@ internal sealed class DiskCommands(Verbs verbs)
         var disk = Find(run, await run.AskAsync<DiskList>($"GET disks"));
         run.PrintFields(
             disk, ("disk", disk.Path), ("nodes", NodesOf(disk)), ("port", disk.Port), ("size", SizeOf(disk)), ("free", FreeOf(disk)),
-            ("state", StateOf(disk)));
+            ("state", StateOf(disk)), ("kind", disk.Kind ?? "unknown"));
+    }
+
+    private async Task SetAsync(Invocation run)
+    {
+        var change = new DiskChange(run.Get(_kind) ?? throw new SettingException("nothing to change: give --kind ssd, hdd or auto"));
+        var node = Find(run, await run.AskAsync<DiskList>($"GET disks")).Nodes[0];
+        var disk = (await run.AskAsync<DiskList>($"PUT disks/{node}/kind", change)).Items[0];
+        run.Report(disk, $"{disk.Path} is {DiskKindText.Describe(disk.Kind)}. Spread volumes follow within a minute.");
     }
 
     private async Task RemoveAsync(Invocation run)

@@ -116,6 +116,7 @@ internal static class StatusTables
         var owed = volume.OwedSlices == 0 ? "no data" : CountText.Format(volume.OwedSlices, "slice");
         console.Print($"  {Size(volume.AvailableBytes)} of {Size(volume.TotalBytes)} available, {owed} to heal");
         LayoutTables.WriteSummary(console, volume);
+        foreach (var line in DiskKindText.Describe(volume.Nodes)) console.Print($"  {line}");
         console.Print($"  damage found {volume.DamageFound}, repaired {volume.DamageRepaired}");
 
         if (volume.SpilledSlices > 0)

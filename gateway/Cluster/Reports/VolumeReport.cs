@@ -238,6 +238,10 @@ internal sealed record NodeReport
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public DateTimeOffset? ScrubBeganAt { get; init; }
 
+    /// <summary>"ssd" or "hdd". Missing if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? DiskKind { get; init; }
+
     /// <summary>Whether the gateway that reports this gets replies from it, whatever they are.</summary>
     public bool IsReached() => State is not ("down" or "silent");
 

@@ -1,3 +1,4 @@
+using Gateway.Replication.Disks;
 using Gateway.Replication.Links;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Wire;
@@ -93,6 +94,9 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
         get => _freeSpace;
         set => _freeSpace = value;
     }
+
+    /// <summary>Kept while the node cannot be reached; null before its first report.</summary>
+    public DiskKind? DiskKind { get; set; }
 
     /// <summary>How many bytes of clients still fit on the node, which may share its file system with others.</summary>
     public long AvailableBytes

@@ -24,6 +24,14 @@ internal static class PeerRequests
         return answer.Answered ? answer.Reply : null;
     }
 
+    /// <inheritdoc cref="FreeSpaceAsync"/>
+    public static async Task<NodeDisk?> DiskAsync(this NodePeer peer, CancellationToken cancellation)
+    {
+        if (peer.Slices.Version < Hello.RelayVersion) return null;
+        var answer = await peer.Slices.RequestAsync<NodeDiskRequest, NodeDisk>(FrameKind.Disk, default, cancellation);
+        return answer.Answered ? answer.Reply : null;
+    }
+
     public static async ValueTask<InventoryReply?> InventoryAsync(
         this NodePeer peer, Guid volume, SliceId from, CancellationToken cancellation, int runsMax = FrameLimits.InventoryRunsMax)
     {

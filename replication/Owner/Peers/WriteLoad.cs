@@ -30,8 +30,9 @@ internal sealed class WriteLoad(TimeProvider time)
     {
         get
         {
-            lock (_gate)
-                return 2 * _direct.Latency > PatienceMin && time.GetElapsedTime(_direct.At) < SampleLife ? 2 * _direct.Latency : PatienceMin;
+            TimeSpan latest;
+            lock (_gate) latest = time.GetElapsedTime(_direct.At) < SampleLife ? _direct.Latency : TimeSpan.Zero;
+            return 2 * latest > PatienceMin ? 2 * latest : PatienceMin;
         }
     }
 

@@ -34,6 +34,6 @@ internal sealed record NodeDemand(string Node, NodeFreeSpace FreeSpace, int Copi
         return IsFull ? Math.Min(share, -OwedBytes) : share;
     }
 
-    private bool IsBeside(NodeDemand other) =>
+    public bool IsBeside(NodeDemand other) =>
         other.Node == Node || (FreeSpace.FileSystem != Guid.Empty && other.FreeSpace.FileSystem == FreeSpace.FileSystem);
 }

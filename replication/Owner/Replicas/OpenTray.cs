@@ -19,6 +19,9 @@ internal sealed class OpenTray(Tray tray, SliceNodes nodes, long bytesMax)
     /// <summary>Some of its nodes did not answer when it was opened, because there were no others.</summary>
     public bool IsDegraded { get; init; }
 
+    /// <summary>It takes only small slices, or only large ones.</summary>
+    public bool IsTiered { get; init; }
+
     /// <summary>The trays that were opened together with it, and itself.</summary>
     public IReadOnlyList<OpenTray> Batch { get; set; } = [];
 
@@ -31,7 +34,11 @@ internal sealed class OpenTray(Tray tray, SliceNodes nodes, long bytesMax)
 
     public bool IsFull => Given == TrayId.Slices || Bytes >= bytesMax;
 
-    public bool Takes(byte contentClass) => IsReady && !IsSealed && tray.Class == contentClass;
+    public bool Takes(TrayUse use) =>
+        IsReady && !IsSealed && tray.Class == use.Class && (!IsTiered || tray.IsSmall == use.IsSmall);
 
     public bool IsLessBusyThan(OpenTray other) => (Writing, Bytes).CompareTo((other.Writing, other.Bytes)) < 0;
 }
+
+/// <summary>What decides the tray of a new slice.</summary>
+internal readonly record struct TrayUse(byte Class, bool IsSmall);

@@ -12,7 +12,7 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
     private readonly Lock _gate = new();
     private readonly List<OpenTray> _trays = [];
     private Task<StoreOutcome>? _opening;
-    private byte _openingClass;
+    private TrayUse _openingUse;
     private VolumeLayout? _layout;
     private uint _nextNumber = TrayId.FirstOpened;
 
@@ -20,7 +20,7 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
     public IVolumeStore? Store { get; set; }
 
     /// <summary>Takes a number in the least busy tray; null if no tray is open. <see cref="End"/> must follow.</summary>
-    public (OpenTray Tray, SliceId Slice)? TryTake(int bytes, byte contentClass)
+    public (OpenTray Tray, SliceId Slice)? TryTake(int bytes, TrayUse use)
     {
         lock (_gate)
         {
@@ -28,7 +28,7 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
             OpenTray? best = null;
             foreach (var tray in _trays)
             {
-                if (tray.Takes(contentClass) && (best is null || tray.IsLessBusyThan(best))) best = tray;
+                if (tray.Takes(use) && (best is null || tray.IsLessBusyThan(best))) best = tray;
             }
 
             if (best is null) return null;
@@ -47,16 +47,16 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
     }
 
     /// <summary>Opens trays, or waits for the caller that does. Unavailable if too few nodes answer at the moment.</summary>
-    public Task<StoreOutcome> OpenAsync(byte contentClass)
+    public Task<StoreOutcome> OpenAsync(TrayUse use)
     {
         lock (_gate)
         {
             if (_opening is { IsCompleted: false })
-                return _openingClass == contentClass ? _opening : OpenAfterAsync(_opening, contentClass);
-            if (_trays.Exists(tray => tray.Takes(contentClass))) return Task.FromResult(StoreOutcome.Ok);
+                return _openingUse == use ? _opening : OpenAfterAsync(_opening, use);
+            if (_trays.Exists(tray => tray.Takes(use))) return Task.FromResult(StoreOutcome.Ok);
 
-            _openingClass = contentClass;
-            return _opening = Task.Run(() => OpenNowAsync(contentClass));
+            _openingUse = use;
+            return _opening = Task.Run(() => OpenNowAsync(use));
         }
     }
 
@@ -97,16 +97,16 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
         _trays.RemoveAll(tray => tray is { IsReady: true, IsSealed: true, Writing: 0 });
     }
 
-    private async Task<StoreOutcome> OpenAfterAsync(Task other, byte contentClass)
+    private async Task<StoreOutcome> OpenAfterAsync(Task other, TrayUse use)
     {
         await other;
-        return await OpenAsync(contentClass);
+        return await OpenAsync(use);
     }
 
-    private async Task<StoreOutcome> OpenNowAsync(byte contentClass)
+    private async Task<StoreOutcome> OpenNowAsync(TrayUse use)
     {
         var layout = peers.Record.Layout!;
-        var (outcome, opened) = opening.Plan(layout, contentClass, new TrayId(volume.Epoch, _nextNumber));
+        var (outcome, opened) = opening.Plan(layout, use, new TrayId(volume.Epoch, _nextNumber));
         if (outcome != StoreOutcome.Ok) return outcome;
 
         // Before their rows exist, or these would be deleted like those of empty trays.

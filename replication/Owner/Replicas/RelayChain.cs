@@ -2,7 +2,7 @@ using Gateway.Replication.Owner.Peers;
 
 namespace Gateway.Replication.Owner.Replicas;
 
-/// <summary>The order in which nodes get a new slice. The owner sends it to the first, and each other pulls it from the one before.</summary>
+/// <summary>The order in which nodes get a new slice. The owner sends it to the first, and each passes it to the next.</summary>
 internal static class RelayChain
 {
     /// <summary>A shorter slice takes less time on the line than a further hop would.</summary>

@@ -34,7 +34,7 @@ internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, Replicat
         var linked = peers.All.ToDictionary(peer => peer.Node);
         var demands = layout.Nodes.Select(node => linked.GetValueOrDefault(node.Name)).Where(peer => peer?.FreeSpace is not null)
             .ToDictionary(peer => peer!.Node, peer => DemandOf(peer!));
-        var map = new NodeMap([.. layout.Nodes.Select(node => FactsOf(node, linked.GetValueOrDefault(node.Name), demands))]);
+        var map = new NodeMap(Tiers.Assign([.. layout.Nodes.Select(node => FactsOf(node, linked.GetValueOrDefault(node.Name), demands))]));
         foreach (var node in _awaySince.Keys.Where(node => layout.Find(node) is null)) _awaySince.TryRemove(node, out _);
 
         // If more are away than the protection covers, the cause is probably the network, and a rebuild would only fill the others.
@@ -51,10 +51,10 @@ internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, Replicat
     public ContentSpace? FindSpace(VolumeLayout layout)
     {
         var map = Read(layout);
-        foreach (var peer in peers) peer.AvailableBytes = map[peer.Node].FreeBytes;
+        foreach (var peer in peers) peer.AvailableBytes = map[peer.Node].FreeBytes + map[peer.Node].HeadroomBytes;
 
         // A node that is down gets its copies later, so it counts with its last report. Without one, nothing is known of it.
-        var known = new NodeMap([.. map.Nodes.Where(node => peers.Find(node.Name)?.FreeSpace is not null)]);
+        var known = map.With([.. map.Nodes.Where(node => peers.Find(node.Name)?.FreeSpace is not null)]);
         var needed = TrayOpening.CopiesNeeded(peers.Record, layout.Protection);
         if (known.Nodes.Count < needed) return null;
 
@@ -105,11 +105,12 @@ internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, Replicat
         // Checkpoints go to the members only, and the journal cannot be trimmed without them.
         var reserved = peer.IsLearner ? 0 : CheckpointBytes();
         var share = demand.ShareOf(demands.Values);
-        return new NodeFacts(node, presence)
+        return new NodeFacts(node with { Kind = peer.DiskKind ?? node.Kind }, presence)
         {
             FreeBytes = Math.Max(0, share - reserved),
             LackingBytes = Math.Max(0, -share),
             UsedBytes = peer.Condition?.SliceBytes ?? 0,
+            TotalBytes = (peer.Condition?.TotalBytes ?? 0) / demands.Values.Count(demand.IsBeside),
             OwedBytes = demand.OwedBytes,
             HasOldJournal = peers.IsOfOldEra(peer),
             Disk = demand.FreeSpace.FileSystem,

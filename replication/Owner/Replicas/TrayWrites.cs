@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Replicas;
@@ -34,12 +35,13 @@ internal sealed class TrayWrites(
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<SliceWriteResult> WriteAsync(SliceBuffer buffer, int length, byte contentClass, CancellationToken cancellation)
     {
+        var use = new TrayUse(contentClass, length < Tiers.SmallBytes);
         try
         {
             while (true)
             {
                 cancellation.ThrowIfCancellationRequested();
-                if (trays.TryTake(length, contentClass) is var (tray, id))
+                if (trays.TryTake(length, use) is var (tray, id))
                 {
                     var slice = new SliceRef(id, length, buffer.Crc32C);
                     var state = await WriteAsync(tray, slice, buffer, cancellation);
@@ -49,7 +51,7 @@ internal sealed class TrayWrites(
                     continue;
                 }
 
-                var opened = await trays.OpenAsync(contentClass).WaitAsync(cancellation);
+                var opened = await trays.OpenAsync(use).WaitAsync(cancellation);
                 if (opened == StoreOutcome.NoSpace) return new SliceWriteResult(opened, default);
                 if (opened != StoreOutcome.Ok) await Task.Delay(RetryPause, time, cancellation);
             }

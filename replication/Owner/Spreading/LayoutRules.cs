@@ -132,9 +132,9 @@ public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, 
             layout = layout.With(node with { State = StorageState.Active });
         foreach (var (name, location, weight) in request.Joins)
         {
-            var known = layout.Find(name);
+            var known = layout.Find(name) ?? new StorageNode(name, location ?? locate(name));
             layout = layout.With(
-                new StorageNode(name, location ?? known?.Location ?? locate(name)) { Weight = weight ?? known?.Weight ?? 1 });
+                known with { Location = location ?? known.Location, Weight = weight ?? known.Weight, State = StorageState.Active });
         }
 
         // A lost node stays lost: a drain would wait for it to answer.

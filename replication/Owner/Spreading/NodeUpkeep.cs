@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Owner.Spreading;
 
-/// <summary>Moves votes, and forgets storage nodes that have left (layout.md §7).</summary>
+/// <summary>Moves votes, records the kinds of disks, and forgets storage nodes that have left (layout.md §7).</summary>
 /// <remarks>One loop.</remarks>
 internal sealed class NodeUpkeep(VolumeSite site, MembershipChange members, ILogger logger)
 {
@@ -21,6 +21,7 @@ internal sealed class NodeUpkeep(VolumeSite site, MembershipChange members, ILog
         {
             Problem = (await MoveVoteAsync(site.Record, map, cancellation))?.Message ?? "";
             await ForgetAsync(record, isEmpty, cancellation);
+            await RecordKindsAsync(record, map, cancellation);
         }
         catch (ControlPlaneException error)
         {
@@ -50,14 +51,27 @@ internal sealed class NodeUpkeep(VolumeSite site, MembershipChange members, ILog
             && record.Members.All(member => member.NodeId != node.Name)).ToList();
         if (left.Count == 0) return;
 
-        // With another generation the node may have been active in between.
-        var after = await site.ControlRecord.ChangeMembersAsync(
-            found => found.ConfigGeneration != record.ConfigGeneration || found.IsJoint || found.WantedMembers is not null
-                ? null
-                : found.WithLayout(found.Layout! with { Nodes = [.. found.Layout.Nodes.Except(left)] }),
-            cancellation);
+        var after = await ChangeNodesAsync(record, [.. record.Layout.Nodes.Except(left)], cancellation);
         foreach (var node in left.Where(node => after is not null && after.Layout!.Find(node.Name) is null))
             Log.StorageLeft(logger, site.Options.Volume, node.Name);
         members.Wake();
     }
+
+    private async Task RecordKindsAsync(VolumeRecord record, NodeMap map, CancellationToken cancellation)
+    {
+        List<StorageNode> reported = [.. map.Nodes.Select(node => node.Node)];
+        if (reported.SequenceEqual(record.Layout!.Nodes) || !IsSettled(record)) return;
+        await ChangeNodesAsync(record, reported, cancellation);
+        members.Wake();
+    }
+
+    // With another generation, a node may have had another state in between.
+    private async Task<VolumeRecord?> ChangeNodesAsync(VolumeRecord record, List<StorageNode> nodes, CancellationToken cancellation) =>
+        await site.ControlRecord.ChangeMembersAsync(
+            found => found.ConfigGeneration == record.ConfigGeneration && IsSettled(found)
+                ? found.WithLayout(found.Layout! with { Nodes = nodes })
+                : null,
+            cancellation);
+
+    private static bool IsSettled(VolumeRecord record) => !record.IsJoint && record.WantedMembers is null;
 }

@@ -38,7 +38,7 @@ internal sealed class TrayAdoption(RecoveredVolume recovered, VolumePeers peers,
             var tray = new Tray(id, 0, [.. peers.Layout.DataNodes.Select(peer => Shard.FirstCopy(peer.Node))]);
             if (id < first && (id.Epoch != recovered.Identity.Epoch || !recovered.Slices.Written.AreWriting(id.Last)))
             {
-                census.Add(tray, sizes.Of(id, isClosed: true), isCold: true, mayMove: false);
+                census.Add(tray, sizes.Of(id, isClosed: true).Bytes, isCold: true, mayMove: false);
                 if (adopted.Count < TraysAtOnceMax && !peers.Record.IsJoint) adopted.Add(tray);
                 continue;
             }

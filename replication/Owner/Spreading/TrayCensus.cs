@@ -57,8 +57,11 @@ internal sealed class TrayCensus(NodeMap map, TrayPlan plan, Predicate<string> i
 
         var survives = Count(tray, bytes);
         if (reason is { } due && due != MoveReason.Tidy) _dueBytes[due] = _dueBytes.GetValueOrDefault(due) + bytes;
-        if (mayMove && reason is not null) Offer(new DueTray(tray, bytes, isCold, reason.Value), -survives);
-        else if (mayMove && _isUneven) Offer(new DueTray(tray, bytes, isCold, MoveReason.Balance), plan.FillOf(tray));
+        if (!mayMove) return reason;
+
+        if (reason is not null) Offer(new DueTray(tray, bytes, isCold, reason.Value), -survives);
+        else if (plan.RankTierMove(tray, bytes) is { } rank) Offer(new DueTray(tray, bytes, isCold, MoveReason.Balance), rank);
+        else if (_isUneven) Offer(new DueTray(tray, bytes, isCold, MoveReason.Balance), plan.FillOf(tray));
         return reason;
     }
 

@@ -37,7 +37,8 @@ internal sealed class TrayCount(RecoveredVolume recovered, TraySizes sizes, Tray
         {
             var isClosed = tray.Id < next && !open.Exists(other => other.Id == tray.Id);
             var isCold = now - tray.OpenedSecond >= Math.Min(layout.ClassOf(tray.Class).ColdAfterSeconds, coldAfterMax);
-            var reason = census.Add(tray, sizes.Of(tray.Id, isClosed), isCold, isClosed && !isBusy(tray.Id));
+            var (bytes, isSmall) = sizes.Of(tray.Id, isClosed);
+            var reason = census.Add(tray with { IsSmall = isSmall }, bytes, isCold, isClosed && !isBusy(tray.Id));
             if (!isClosed && reason is MoveReason.Rebuild) Trays.Seal(other => other.Tray.Id == tray.Id);
         }
 

@@ -8,7 +8,7 @@ namespace Gateway.Replication.Owner.Spreading;
 /// <remarks>One loop reads it. <see cref="NoteDiscarded"/> may be called from any thread.</remarks>
 internal sealed class TraySizes(ITraySite site)
 {
-    private readonly Dictionary<TrayId, long> _bytes = [];
+    private readonly Dictionary<TrayId, (long Bytes, bool IsSmall)> _sizes = [];
     private readonly ConcurrentDictionary<TrayId, bool> _changed = new();
 
     public void NoteDiscarded(SliceId slice) => _changed.TryAdd(TrayId.Of(slice), true);
@@ -19,16 +19,16 @@ internal sealed class TraySizes(ITraySite site)
         foreach (var tray in _changed.Keys)
         {
             _changed.TryRemove(tray, out _);
-            _bytes.Remove(tray);
+            _sizes.Remove(tray);
         }
     }
 
-    public long Of(TrayId tray, bool isClosed)
+    public (long Bytes, bool IsSmall) Of(TrayId tray, bool isClosed)
     {
-        if (_bytes.TryGetValue(tray, out var bytes)) return bytes;
-
-        bytes = site.FindNeeded(tray).Sum(slice => (long)slice.Length);
-        if (isClosed && bytes != 0) _bytes[tray] = bytes;
-        return bytes;
+        if (_sizes.TryGetValue(tray, out var size)) return size;
+        var lengths = site.FindNeeded(tray).Select(slice => (long)slice.Length).ToList();
+        size = (lengths.Sum(), lengths.Count != 0 && lengths.Average() < Tiers.SmallBytes);
+        if (isClosed && size.Bytes != 0) _sizes[tray] = size;
+        return size;
     }
 }

@@ -47,10 +47,12 @@ internal sealed class Housekeeping(
 
     private async Task AskAsync(NodePeer peer, CancellationToken cancellation)
     {
-        // Sent together, so that an idle node wakes once for both.
+        // Sent together, so that an idle node wakes once for all.
+        var disk = peer.DiskAsync(cancellation);
         var space = peer.FreeSpaceAsync(volume.Volume, cancellation).AsTask();
         var condition = await peer.ConditionAsync(volume.Volume, cancellation);
         var reported = await space;
+        if (await disk is { } known && condition is { Outcome: NodeOutcome.Ok }) peer.DiskKind = known.Kind;
 
         // New trays avoid an overdue node, so no later write would show that it is back.
         if (peer.IsStorage && (condition is null || peer.Stragglers.Taken == 0)) peer.IsOverdue = condition is null && peer.IsUp;

@@ -32,7 +32,12 @@ start_nasgate() {
   token=$(administer 1 invite | grep -o 'nasgate1-[^ ]*')
   for machine in 2 3; do boot "$machine" join 10.78.0.1 "$token"; done
   await "a copy on each machine" is_tolerant
-  [ "$1" != mixed ] || for machine in 1 2 3; do administer "$machine" disk add "$site/$machine/hdd" --yes >/dev/null; done
+  # The kernel does not know the kinds of these disks.
+  [ "$1" != mixed ] || for machine in 1 2 3; do
+    administer "$machine" disk set "$site/$machine/$data" --kind ssd >/dev/null
+    administer "$machine" disk add "$site/$machine/hdd" --kind hdd --yes >/dev/null
+  done
+  [ "$1" != mixed ] || await "the kinds of the disks" volume_status '[.nodes[].diskKind | strings] | length == 6'
   administer 1 user add bench --password-stdin <<<"$password" >/dev/null
   printf 'username=bench\npassword=%s\n' "$password" >"$site/1/credentials"
   await "the nodes" has_all_copies

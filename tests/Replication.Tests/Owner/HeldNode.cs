@@ -34,6 +34,8 @@ internal sealed class HeldNode(INodeRequests inner) : INodeRequests
     /// <summary>Requests to the journal are dropped, while the link stays open.</summary>
     public bool IsDeaf { get; set; }
 
+    public NodeDisk Disk { get; set; }
+
     public NodeIdentity Identity => inner.Identity;
 
     public bool TryPostJournal(NodeRequest request, ulong requestId, IJournalReplies replies) =>

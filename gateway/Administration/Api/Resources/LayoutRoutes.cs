@@ -19,6 +19,8 @@ internal static class LayoutRoutes
             .Answers(call => call.Operations.Disks.ListAsync(call.Aborted)),
         new Route("POST disks", Role.Administrator, "disk add", "Start a node on another disk of this machine")
             .Answers<NewDisk, DiskList>(AddDiskAsync),
+        new Route("PUT disks/{name}/kind", Role.Administrator, "disk set", "Say whether the disk of a node is an SSD or spins")
+            .Answers<DiskChange, DiskList>((call, change) => Task.FromResult(call.Operations.Disks.Set(call["name"], change))),
         new Route("DELETE disks/{name}", Role.Administrator, "disk remove", "Delete the node of an added disk, if no volume uses it")
             .Does(call => call.Operations.Disks.RemoveAsync(call["name"], call.Aborted)),
     ];

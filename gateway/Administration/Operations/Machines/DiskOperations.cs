@@ -1,11 +1,12 @@
 using Gateway.Cluster.Machines;
 using Gateway.Cluster.Machines.Disks;
 using Gateway.Hosting;
+using Gateway.Replication.Disks;
 using Gateway.Replication.Owner.Spreading;
 
 namespace Gateway.Administration.Operations.Machines;
 
-/// <summary>Lists, adds and removes the disks of this machine.</summary>
+/// <summary>Lists, adds, changes and removes the disks of this machine.</summary>
 internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
 {
     private readonly SemaphoreSlim _changing = new(1);
@@ -31,16 +32,35 @@ internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
         await _changing.WaitAsync(cancellation);
         try
         {
+            var kind = ParseKind(disk.Kind ?? "auto");
             var node = new DiskChoice(Data).Choose(disk.Path, Disks.Nodes);
             if (disk.DryRun) return new DiskList([]);
 
-            node = await StartAsync(node, cancellation);
+            node = await StartAsync(node, kind, cancellation);
             await JoinAsync(node.Name, cancellation);
             return new DiskList([Describe([node])]);
         }
         finally
         {
             _changing.Release();
+        }
+    }
+
+    /// <param name="name">A node on the disk.</param>
+    public DiskList Set(string name, DiskChange change)
+    {
+        var kind = ParseKind(change.Kind);
+        var named = Disks.Nodes.FirstOrDefault(own => own.Name == name) ?? throw OperationException.NotFound("disk", name);
+        var nodes = Disks.Nodes.Where(node => node.Disk == named.Disk).ToList();
+        if (Describe(nodes) is { State: not "up" } unusable) throw OperationException.Conflict($"{unusable.Path} is {unusable.State}");
+        try
+        {
+            foreach (var node in nodes) DiskKinds.Override(DirectoryOf(node), kind);
+            return new DiskList([Describe(nodes)]);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw OperationException.Conflict(error.Message);
         }
     }
 
@@ -71,13 +91,19 @@ internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
 
     public void Dispose() => _changing.Dispose();
 
-    private async Task<MachineNode> StartAsync(MachineNode node, CancellationToken cancellation)
+    private static DiskKind? ParseKind(string? name) =>
+        name == "auto" ? null : DiskKinds.Parse(name) ?? throw OperationException.Invalid("the kind of a disk is ssd, hdd or auto");
+
+    private string DirectoryOf(MachineNode node) => Path.Combine(Data, MachineNode.NameOf(node.Slot));
+
+    private async Task<MachineNode> StartAsync(MachineNode node, DiskKind? kind, CancellationToken cancellation)
     {
         var links = new DiskLinks(Data);
         var isNew = !links.IsTaken(node);
         try
         {
             links.Create(node);
+            if (kind is not null) DiskKinds.Override(DirectoryOf(node), kind);
             return await Disks.AddAsync(node, cancellation);
         }
         catch (Exception error) when (error is StartException or IOException or UnauthorizedAccessException)
@@ -109,7 +135,8 @@ internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
         var space = fault?.State == FailedDisk.Hanging ? null : DiskChoice.Inspect(isAdded ? DiskLinks.TargetOf(nodes[0]) : Data)?.Space;
         return new DiskReport(
             nodes[0].Disk ?? Data, isAdded, StateOf(nodes, fault, space is not null), [.. nodes.Select(node => node.Name)],
-            Disks.PortOf(nodes[0]), space?.TotalBytes, space?.AvailableBytes, fault?.Cause);
+            Disks.PortOf(nodes[0]), space?.TotalBytes, space?.AvailableBytes, fault?.Cause,
+            space is null ? null : DiskKinds.NameOf(DiskKinds.Find(DirectoryOf(nodes[0]))));
     }
 
     private string StateOf(IReadOnlyList<MachineNode> nodes, FailedDisk? fault, bool isThere) =>
@@ -122,9 +149,13 @@ internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
 
 /// <param name="Path">The absolute path at which the disk is mounted on the machine of this gateway.</param>
 /// <param name="DryRun">Only check the disk.</param>
-internal sealed record NewDisk(string Path, bool DryRun = false);
+/// <param name="Kind">"ssd" or "hdd". It is detected if this is missing or "auto".</param>
+internal sealed record NewDisk(string Path, bool DryRun = false, string? Kind = null);
 
-/// <param name="Items">The disks. After an addition, only the new one.</param>
+/// <param name="Kind">"ssd", "hdd", or "auto" to detect it.</param>
+internal sealed record DiskChange(string Kind);
+
+/// <param name="Items">The disks. After an addition or a change, only that one.</param>
 internal sealed record DiskList(IReadOnlyList<DiskReport> Items);
 
 /// <param name="Path">Where it is mounted, or the data directory.</param>
@@ -135,5 +166,7 @@ internal sealed record DiskList(IReadOnlyList<DiskReport> Items);
 /// <param name="TotalBytes">The size of its file system. Null if it is missing.</param>
 /// <param name="FreeBytes">The free space of its file system. Null if it is missing.</param>
 /// <param name="Problem">Why it takes no write, as words that follow its path. Null if it takes one.</param>
+/// <param name="Kind">"ssd" or "hdd". Null if it is unknown.</param>
 internal sealed record DiskReport(
-    string Path, bool IsAdded, string State, IReadOnlyList<string> Nodes, int? Port, long? TotalBytes, long? FreeBytes, string? Problem);
+    string Path, bool IsAdded, string State, IReadOnlyList<string> Nodes, int? Port, long? TotalBytes, long? FreeBytes, string? Problem,
+    string? Kind = null);

@@ -13,6 +13,7 @@ internal sealed class DiskSteps(ClusterLife life)
     public IEnumerable<LifeStep> All =>
     [
         new("add-disk", () => life.Protection is not null && Members.Sum(machine => machine.AddedDisks.Count) < AddedDisksMax, AddAsync),
+        new("add-spinning-disks", () => life.Protection is not null && Members.Count == 3 && Members.TrueForAll(machine => machine.AddedDisks.Count == 0), AddSpinningAsync),
         new("lose-added-disk", () => Members.Exists(machine => machine.AddedDisks.Count > 0), LoseAddedAsync),
         new("fill-disk", FillAsync),
         new("freeze-disk", FreezeAsync),
@@ -24,12 +25,33 @@ internal sealed class DiskSteps(ClusterLife life)
 
     private List<Machine> Members => life.Administrator.Members;
 
-    private async Task AddAsync()
+    private async Task AddAsync() => await AddAsync(await life.PickAsync(Duty.Standby));
+
+    private async Task AddAsync(Machine machine, params string[] more)
     {
-        var machine = await life.PickAsync(Duty.Standby);
         var disk = life.Site.BuyDisk(life.DrawDiskSize());
         machine.AddedDisks.Add(disk);
-        await life.Administrator.RunOnAsync(machine, "disk", "add", disk.Point, "--yes");
+        await life.Administrator.RunOnAsync(machine, ["disk", "add", disk.Point, "--yes", .. more]);
+    }
+
+    private async Task AddSpinningAsync()
+    {
+        const int mebibytes = 48;
+        foreach (var machine in Members)
+        {
+            await life.Administrator.RunOnAsync(machine, "disk", "set", life.Site.Lab.DataOf(machine.Number), "--kind", "ssd");
+            await AddAsync(machine, "--kind", "hdd");
+        }
+
+        await life.Administrator.AwaitLayoutAsync("all disks are known", layout => layout.GetProperty("nodes").GetArrayLength() == 6);
+        await life.Administrator.AwaitAsync("the SSDs vote", ["volume", "show", "files"], volume => volume.GetProperty("nodes").EnumerateArray()
+            .All(node => node.TryGetProperty("diskKind", out var kind) && kind.ValueEquals("ssd") == node.GetProperty("role").ValueEquals("member")));
+        await life.Office.StoreAsync("large", mebibytes);
+
+        // No protection takes less than one and a half times the content.
+        await life.Administrator.AwaitLayoutAsync("the large file is on the spinning disks", layout => layout.GetProperty("nodes").EnumerateArray()
+            .Where(node => !node.GetProperty("votes").GetBoolean()).Sum(node => node.GetProperty("usedBytes").GetInt64()) >= (life.Protection == "3" ? 3 : 1.5) * (mebibytes << 20));
+        await life.Office.RemoveAsync("large");
     }
 
     private async Task LoseAddedAsync()

@@ -24,6 +24,11 @@ public sealed class VoteRuleTests
     [TestCase("a1 a2 b a3 c", 3, "a2 b c")]
     [TestCase("a1 a2 b b2", 3, null)]
     [TestCase("a b c a2 d", 5, "a b c d")]
+    [TestCase("aHdd bHdd c bSsd", 3, "aHdd c bSsd")]
+    [TestCase("aHdd bHdd c bSsd:full", 3, null)]
+    [TestCase("aSsd bSsd cSsd aHdd bHdd cHdd", 3, null)]
+    [TestCase("aSsd bSsd:gone cSsd aSsd2 bHdd", 3, "aSsd cSsd bHdd")]
+    [TestCase("a b:gone c dHdd dSsd", 3, "a c dSsd")]
     public void Votes_go_to_nodes_that_stay_and_are_apart(string nodes, int wanted, string? next)
     {
         var map = Maps.Of(nodes);

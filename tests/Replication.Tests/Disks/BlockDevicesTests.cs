@@ -2,7 +2,7 @@ using Gateway.Replication.Disks;
 
 namespace Gateway.Replication.Tests.Disks;
 
-public sealed class DiskEncryptionTests
+public sealed class BlockDevicesTests
 {
     private string _sysfs = "";
 
@@ -10,7 +10,11 @@ public sealed class DiskEncryptionTests
     public void MakeDevices()
     {
         _sysfs = Directory.CreateTempSubdirectory().FullName;
-        Add("sda");
+        Add("sda", "queue/rotational", "1");
+        Add("nvme0n1", "queue/rotational", "0");
+        Add("vda", "queue/rotational", "1");
+        Add("fast", "dm/uuid", "LVM-89ab", "nvme0n1");
+        Add("mixed", "size", "", "nvme0n1", "sda");
         Add("sda/sda1", "partition");
         Add("loop0", "loop/backing_file");
         Add("luks", "dm/uuid", "CRYPT-LUKS2-0123-data", "sda/sda1");
@@ -41,6 +45,33 @@ public sealed class DiskEncryptionTests
     [TestCase("0:34", "btrfs /dev/root", ExpectedResult = null)]
     public bool? Every_way_to_a_disk_must_be_encrypted(string device, string source = "ext4 /dev/any") =>
         DiskEncryption.Covers($"1 0 {device} / /srv rw - {source} rw", "/srv/nasgate", _sysfs);
+
+    [TestCase("nvme0n1", ExpectedResult = true)]
+    [TestCase("fast", ExpectedResult = true)]
+    [TestCase("md0p1", ExpectedResult = false)]
+    [TestCase("mixed", ExpectedResult = false)]
+    [TestCase("vda", ExpectedResult = null)]
+    [TestCase("0:31", ExpectedResult = null)]
+    public bool? A_file_system_is_on_an_ssd_if_all_its_devices_are(string device) => DiskKinds.IsSolid($"1 0 {device} / /srv rw - ext4 /dev/any rw", "/srv/nasgate", _sysfs);
+
+    [Test]
+    public void A_kind_can_be_overridden_and_detected_again([Values(DiskKind.Ssd, DiskKind.Hdd, null)] DiskKind? kind)
+    {
+        var directory = Directory.CreateDirectory($"{_sysfs}/node{kind}").FullName;
+        DiskKinds.Override(directory, DiskKind.Ssd);
+        DiskKinds.Override(directory, kind);
+        Assert.That(DiskKinds.Find(directory), Is.EqualTo(kind ?? DiskKinds.Detect(directory)));
+    }
+
+    [TestCase("\ufeffSSD\r\n", ExpectedResult = DiskKind.Ssd)]
+    [TestCase("hdd", ExpectedResult = DiskKind.Hdd)]
+    [TestCase("sdd", ExpectedResult = null)]
+    public DiskKind? An_override_may_be_written_by_hand(string text)
+    {
+        var directory = Directory.CreateDirectory($"{_sysfs}/{Path.GetRandomFileName()}").FullName;
+        File.WriteAllText($"{directory}/disk-kind", text);
+        return DiskKinds.ReadOverride(directory);
+    }
 
     [Test]
     public void A_missing_directory_is_unknown_and_is_not_created()

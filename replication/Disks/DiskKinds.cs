@@ -1,0 +1,66 @@
+using System.Text;
+using System.Text.Json.Serialization;
+
+namespace Gateway.Replication.Disks;
+
+[JsonConverter(typeof(JsonStringEnumConverter<DiskKind>))]
+public enum DiskKind : byte
+{
+    Unknown = 0,
+    Ssd = 1,
+    Hdd = 2,
+}
+
+/// <summary>Tells SSDs from spinning disks: by a file in the directory of a node, or else by what the kernel says.</summary>
+public static class DiskKinds
+{
+    private const string FileName = "disk-kind";
+    private const int FileBytesMax = 64;
+
+    /// <summary>Null for an unknown kind.</summary>
+    public static string? NameOf(DiskKind kind) => kind == DiskKind.Unknown ? null : kind.ToString().ToLowerInvariant();
+
+    public static DiskKind? Parse(string? name) => name switch { "ssd" => DiskKind.Ssd, "hdd" => DiskKind.Hdd, _ => null };
+
+    public static DiskKind Find(string directory) => ReadOverride(directory) ?? Detect(directory);
+
+    public static DiskKind Detect(string directory) =>
+        BlockDevices.Examine(directory, IsSolid) switch { true => DiskKind.Ssd, false => DiskKind.Hdd, null => DiskKind.Unknown };
+
+    /// <summary>Null if there is none, or it cannot be read. A wrong kind costs only speed, so that must not stop a node.</summary>
+    public static DiskKind? ReadOverride(string directory)
+    {
+        try
+        {
+            var file = new FileInfo(Path.Combine(directory, FileName));
+            if (!file.Exists || file.Length > FileBytesMax) return null;
+            return Parse(File.ReadAllText(file.FullName).Trim().ToLowerInvariant());
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    /// <param name="kind">Null to detect it again.</param>
+    /// <exception cref="IOException">The directory is missing, or its disk fails.</exception>
+    public static void Override(string directory, DiskKind? kind)
+    {
+        using var file = new FileStream(Path.Combine(directory, FileName), FileMode.Create, FileAccess.Write, FileShare.Read);
+        file.Write(Encoding.ASCII.GetBytes($"{NameOf(kind ?? DiskKind.Unknown) ?? "auto"}\n"));
+        file.Flush(flushToDisk: true);
+    }
+
+    internal static bool? IsSolid(string mounts, string path, string sysfs) =>
+        BlockDevices.AreAll(BlockDevices.Of(mounts, path, sysfs), IsSolid);
+
+    // Whatever is behind them, virtio disks claim to spin, and loop devices without a block device claim not to.
+    private static bool? IsSolid(string device) => BlockDevices.Below(device) is [_, ..] lower
+        ? BlockDevices.AreAll(lower, IsSolid)
+        : BlockDevices.Read($"{device}/queue/rotational") switch
+        {
+            "0" when !BlockDevices.IsLoop(device) => true,
+            "1" when !Path.GetFileName(device).StartsWith("vd", StringComparison.Ordinal) => false,
+            _ => null,
+        };
+}
