@@ -9,7 +9,7 @@ internal static class Tiers
     public const int SmallBytes = 256 << 10;
 
     private const int HeadroomShare = 4;
-    private const long HeadroomBytesMax = 64L << 30;
+    private const long HeadroomBytesMax = 16L << 30;
 
     /// <summary>Marks the nodes of the fast tier, and takes its headroom from their free space.</summary>
     public static List<NodeFacts> Assign(List<NodeFacts> nodes)
