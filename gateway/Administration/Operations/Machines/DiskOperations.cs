@@ -128,7 +128,7 @@ internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
         }
     }
 
-    private DiskReport Describe(IReadOnlyList<MachineNode> nodes)
+    private DiskReport Describe(List<MachineNode> nodes)
     {
         var isAdded = nodes[0].Disk is not null;
         var fault = gateway.DiskWatch.Failed.FirstOrDefault(disk => disk.IsAdded ? disk.Path == nodes[0].Disk : !isAdded);
@@ -139,7 +139,7 @@ internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
             space is null ? null : DiskKinds.NameOf(DiskKinds.Find(DirectoryOf(nodes[0]))));
     }
 
-    private string StateOf(IReadOnlyList<MachineNode> nodes, FailedDisk? fault, bool isThere) =>
+    private string StateOf(List<MachineNode> nodes, FailedDisk? fault, bool isThere) =>
         fault?.State is FailedDisk.Hanging or FailedDisk.Failed ? "failed" : !isThere ? "missing" : nodes.Any(HasFailed) ? "failed" : "up";
 
     // A node of this process refuses links only if it cannot use its disk. A new link is down too, but has no problem.
