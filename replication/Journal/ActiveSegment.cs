@@ -3,6 +3,9 @@ namespace Gateway.Replication.Journal;
 /// <summary>The segment that takes new groups, and its identifier table in memory.</summary>
 internal sealed class ActiveSegment
 {
+    /// <summary>The table is far from the groups, so a flush that includes it costs a spinning disk a second seek.</summary>
+    private const int UnlistedMax = 64;
+
     private readonly byte[] _table;
     private int _dirtyFrom = int.MaxValue;
     private int _dirtyTo;
@@ -36,13 +39,24 @@ internal sealed class ActiveSegment
 
     public bool HasUnflushed => DurableEnd < End;
 
+    /// <summary>False while the trailers of the newest groups can stand in for their identifiers.</summary>
+    public bool AreIdentifiersDue { get; private set; }
+
     public void Add(in GroupHeader header)
     {
-        header.Write(_table.AsSpan(Ordinal * GroupHeader.Bytes));
-        _dirtyFrom = Math.Min(_dirtyFrom, Ordinal);
-        _dirtyTo = Ordinal + 1;
+        AddIdentifier(header);
         End = header.End;
         Ordinal++;
+
+        // Recovery looks for the first identifier without reading the groups.
+        AreIdentifiersDue |= header.Kind == GroupKind.Open || !header.HasRoomForTrailer || _dirtyTo - _dirtyFrom >= UnlistedMax;
+    }
+
+    public void AddIdentifier(in GroupHeader header)
+    {
+        header.Write(_table.AsSpan(header.Ordinal * GroupHeader.Bytes));
+        _dirtyFrom = Math.Min(_dirtyFrom, header.Ordinal);
+        _dirtyTo = header.Ordinal + 1;
     }
 
     /// <summary>Writes the identifiers added since the last call, in whole sectors.</summary>
@@ -54,7 +68,7 @@ internal sealed class ActiveSegment
         var to = (_dirtyTo * GroupHeader.Bytes + JournalFormat.SectorBytes - 1)
             / JournalFormat.SectorBytes * JournalFormat.SectorBytes;
         Segment.File.Write(JournalFormat.BlockBytes + from, _table.AsSpan(from, to - from));
-        _dirtyFrom = int.MaxValue;
+        (_dirtyFrom, AreIdentifiersDue) = (int.MaxValue, false);
     }
 
     public void Sync()

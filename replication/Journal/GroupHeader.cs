@@ -25,11 +25,14 @@ internal enum GroupKind : byte
 }
 
 /// <summary>
-/// What is known of a group: written at its head and, the same bytes, into the segment's identifier table.
+/// What is known of a group. The same bytes are at its head, in its trailer, and in the segment's identifier table.
 /// </summary>
 internal readonly record struct GroupHeader
 {
     public const int Bytes = 128;
+
+    /// <summary>How far the trailer is from the end of its group. Only the last seal follows it.</summary>
+    public const int TrailerDistance = Bytes + sizeof(uint);
 
     private const uint Magic = 0x31_47_4A_4E; // "NJG1"
     private const int PreviousKnown = 1;
@@ -79,6 +82,8 @@ internal readonly record struct GroupHeader
     public long TailEnd { get; init; }
 
     public long End => Offset + JournalFormat.AlignUp(PositionOf(GroupBytes) - Offset);
+
+    public bool HasRoomForTrailer => PositionOf(GroupBytes) <= End - TrailerDistance;
 
     /// <summary>The offset in the segment of a byte of this group.</summary>
     public long PositionOf(int dataOffset) => Offset + (IsSealed ? SealedSectors.OffsetOf(dataOffset) : dataOffset);
@@ -146,5 +151,6 @@ internal readonly record struct GroupHeader
     private bool IsSane(long segmentBytes) =>
         Kind is >= GroupKind.Entries and <= GroupKind.Open
         && Offset >= JournalFormat.DataOffset(segmentBytes) && Offset % JournalFormat.BlockBytes == 0
-        && GroupBytes >= Bytes && Count >= 0 && Ordinal >= 0 && End <= segmentBytes;
+        && GroupBytes >= Bytes && Count >= 0 && End <= segmentBytes
+        && Ordinal >= 0 && Ordinal < segmentBytes / JournalFormat.BlockBytes;
 }

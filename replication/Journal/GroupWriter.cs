@@ -1,9 +1,6 @@
 namespace Gateway.Replication.Journal;
 
-/// <summary>
-/// Encodes groups straight into one reusable buffer and brings them to the segments: data and identifier are written,
-/// then one flush makes both durable.
-/// </summary>
+/// <summary>Encodes groups straight into one reusable buffer, and writes them to the segments.</summary>
 internal sealed class GroupWriter
 {
     /// <summary>A longer run of entries becomes several groups of one flush.</summary>
@@ -108,6 +105,7 @@ internal sealed class GroupWriter
         _group = _group with { GroupBytes = groupBytes };
         _group.Write(group);
         SealedSectors.Seal(group, groupBytes, _active.Seal);
+        if (_group.HasRoomForTrailer) group[..GroupHeader.Bytes].CopyTo(group[^GroupHeader.TrailerDistance..]);
         _active.Add(_group);
         _bufferUsed = _groupStart + padded;
         _unflushedBytes += padded;
@@ -163,11 +161,11 @@ internal sealed class GroupWriter
         _isGroupOpen = true;
     }
 
-    /// <summary>Writes the closed groups and their identifiers without flushing.</summary>
+    /// <summary>Writes the closed groups without flushing.</summary>
     private void WriteOut()
     {
         if (_bufferUsed > 0) _active.Segment.File.Write(_bufferOffset, _buffer.AsSpan(0, _bufferUsed));
-        _active.WriteIdentifiers();
+        if (_active.AreIdentifiersDue) _active.WriteIdentifiers();
         _bufferOffset += _bufferUsed;
         _bufferUsed = 0;
     }
@@ -179,6 +177,7 @@ internal sealed class GroupWriter
     private void NextSegment(long needed)
     {
         WriteOut();
+        _active.WriteIdentifiers();
         if (_supply.FlushesWhatIsLeft) _active.Sync();
         var (sequence, end) = (_active.Segment.Sequence, _active.Segment.End = _active.End);
         _active = NewActive();

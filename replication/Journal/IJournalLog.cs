@@ -38,7 +38,7 @@ public interface IJournalLog : IDisposable
     void TruncateFrom(ulong index);
 
     /// <summary>
-    /// Makes everything durable: writes data and identifier, and calls fdatasync once. Returns the written bytes; 0 for none.
+    /// Makes everything durable, with one fdatasync. Returns the written bytes; 0 for none.
     /// </summary>
     long Flush();
 

@@ -3,10 +3,7 @@ using Gateway.Replication.Disks;
 
 namespace Gateway.Replication.Journal;
 
-/// <summary>
-/// The log as segment files: groups on 4 KiB boundaries, each with an identifier in the segment's table, data and
-/// identifier made durable by one flush (journal-format.md).
-/// </summary>
+/// <summary>The log as segment files: groups on 4 KiB boundaries, each with a copy of its header (journal-format.md).</summary>
 /// <remarks>
 /// Threading: one journal thread, except <see cref="PrepareSpare"/> and <see cref="FillAhead"/>, which belong to a background thread.
 /// Entries not written out yet are read from the group buffer, later ones through the page cache, which is the only

@@ -13,6 +13,8 @@ internal sealed class LogRecovery
     private readonly JournalLogOptions _options;
     private readonly Dictionary<ulong, (ulong TailSequence, long TailEnd)> _opens = [];
     private readonly LogReplay _replay;
+    private ActiveSegment? _last;
+    private bool _isLastClean;
     private bool _isStructureDamaged;
     private int _segmentsScanned;
 
@@ -40,9 +42,6 @@ internal sealed class LogRecovery
 
     /// <summary>Where the history ends; the sequence is 0 when there is none.</summary>
     public (ulong Sequence, long End) Tail { get; private set; }
-
-    /// <summary>The last segment, when groups can be added to it without any doubt.</summary>
-    public ActiveSegment? Appendable { get; private set; }
 
     public static LogRecovery Run(IDisk disk, JournalLogOptions options)
     {
@@ -79,13 +78,14 @@ internal sealed class LogRecovery
     public GroupWriter MakeWriter(SegmentSupply supply)
     {
         // What the scan accepted may have been in the page cache only; it must be durable before it is vouched for.
-        Segments.Find(s => s.Sequence == Tail.Sequence)?.File.Sync();
+        _last?.WriteIdentifiers();
+        _last?.Sync();
 
         // A new segment records for the next start what this one had to read of others.
         var isSound = !IsDamaged;
-        var goesOn = !_options.Suspect && (_segmentsScanned <= 1 || !isSound);
+        var goesOn = _isLastClean && !_options.Suspect && (_segmentsScanned <= 1 || !isSound);
         return new GroupWriter(
-            supply, Segments, Index, () => isSound && Damaged.Count == 0, goesOn ? Appendable : null, Tail);
+            supply, Segments, Index, () => isSound && Damaged.Count == 0, goesOn ? _last : null, Tail);
     }
 
     private void OpenFiles()
@@ -217,14 +217,12 @@ internal sealed class LogRecovery
         {
             Tail = (segment.Sequence, segment.End = scan.End);
             _segmentsScanned++;
+            var table = bytes.Slice(JournalFormat.BlockBytes, JournalFormat.TableBytes(segment.Bytes)).ToArray();
+            _last = new ActiveSegment(segment, table, scan.End, scan.Ordinals);
+            foreach (var group in scan.Unlisted) _last.AddIdentifier(group);
         }
 
         // An earlier version laid its groups out in another way.
-        var isClean = segment.Header.IsSealed && !scan.IsTorn && !scan.IsDamaged && scan.DamagedGroups == 0 && scan.Groups.Count > 0;
-        Appendable = isClean
-            ? new ActiveSegment(
-                segment, bytes.Slice(JournalFormat.BlockBytes, JournalFormat.TableBytes(segment.Bytes)).ToArray(),
-                scan.End, scan.Ordinals)
-            : null;
+        _isLastClean = segment.Header.IsSealed && !scan.IsTorn && !scan.IsDamaged && scan.DamagedGroups == 0 && scan.Groups.Count > 0;
     }
 }

@@ -3,8 +3,8 @@ namespace Gateway.Replication.Journal;
 /// <summary>Reads one segment from the medium and applies the recovery table of journal-format.md to its groups.</summary>
 /// <remarks>
 /// A group with bad data is <em>torn</em>, and does not count, if it cannot have been acknowledged. For this, no later group may say
-/// that it was flushed. Also, its identifier must be missing, or some of its sectors must still be as they were before the group was
-/// written (<see cref="UnwrittenSectors"/>). Any other group with bad data is <em>damaged</em>.
+/// that it was flushed. Also, some of its sectors must still be as they were before the group was written
+/// (<see cref="UnwrittenSectors"/>). Any other group with bad data is <em>damaged</em>.
 /// </remarks>
 internal ref struct SegmentScan
 {
@@ -31,6 +31,9 @@ internal ref struct SegmentScan
 
     public List<ScannedGroup> Groups { get; } = [];
 
+    /// <summary>The groups that count, and whose identifier was not written yet.</summary>
+    public List<GroupHeader> Unlisted { get; } = [];
+
     /// <summary>The offset after the last group that counts.</summary>
     public long End { get; private set; }
 
@@ -43,7 +46,7 @@ internal ref struct SegmentScan
     public bool IsDamaged { get; private set; }
 
     /// <summary>
-    /// True when an identifier is missing, or when writes that never became part of the history left traces after the end.
+    /// True when an identifier is unreadable, or when writes that never became part of the history left traces after the end.
     /// </summary>
     public bool IsTorn { get; private set; }
 
@@ -74,29 +77,30 @@ internal ref struct SegmentScan
     private bool Step(long provenEnd, long limit)
     {
         var identifier = IdentifierAt(_ordinal, End);
-        var header = identifier ?? HeaderAt(End);
+        var header = identifier ?? NextHeaderAt(End) ?? NextTrailer();
         if (header is not { } group) return SkipGap(provenEnd, limit);
 
         var read = GroupScan.Read(group, DataOf(group), out var isIntact);
         if (!isIntact)
         {
-            if (group.End > provenEnd && IsLost(group, identifier is not null)) return false;
+            if (group.End > provenEnd && IsLost(group)) return false;
             DamagedGroups++;
         }
 
-        if (identifier is null) IsTorn = true;
+        if (IsSlotZero(_ordinal)) Unlisted.Add(group);
+        else if (identifier is null) IsTorn = true;
         Groups.Add(read);
         End = group.End;
         _ordinal++;
         return true;
     }
 
-    private readonly bool IsLost(GroupHeader group, bool hasIdentifier)
+    private readonly bool IsLost(GroupHeader group)
     {
-        if (!hasIdentifier && IsSlotZero(_ordinal)) return true;
-
         var extent = _segment[(int)group.Offset..(int)group.End];
-        return group.IsSealed ? _unwritten.AreAny(extent) : JournalFormat.CountZeroSectors(extent) > group.ZeroSectors;
+        return group.IsSealed
+            ? _unwritten.AreAny(extent)
+            : IsSlotZero(_ordinal) || JournalFormat.CountZeroSectors(extent) > group.ZeroSectors;
     }
 
     private readonly ReadOnlySpan<byte> DataOf(GroupHeader group)
@@ -126,14 +130,20 @@ internal ref struct SegmentScan
             return true;
         }
 
-        // An identifier that is neither readable nor zero may have belonged to an acknowledged group.
-        if (_ordinal < _segment.Length / JournalFormat.BlockBytes && !IsSlotZero(_ordinal)
-            && IdentifierAt(_ordinal, null) is null && !IsBlockUnwritten(End))
-        {
-            IsDamaged = true;
-        }
-
+        IsDamaged |= MayHaveLostGroup();
         return false;
+    }
+
+    /// <summary>
+    /// No crash leaves an unreadable identifier, or a wholly written block without a header. The first group of a segment is flushed with
+    /// its identifier, so an empty slot is enough there.
+    /// </summary>
+    private readonly bool MayHaveLostGroup()
+    {
+        var block = _segment.Slice((int)End, JournalFormat.BlockBytes);
+        return IsSlotZero(_ordinal)
+            ? _ordinal > 0 && !_unwritten.AreAny(block)
+            : IdentifierAt(_ordinal, null) is null && !_unwritten.AreAll(block);
     }
 
     private readonly GroupHeader? NextKnown()
@@ -191,16 +201,24 @@ internal ref struct SegmentScan
         ordinal < _identifiers.Count && _identifiers[ordinal] is { } known && (offset is null || known.Offset == offset)
             ? known : null;
 
-    private readonly GroupHeader? HeaderAt(long offset) =>
+    /// <summary>The header of the group that begins at <see cref="End"/>, if there is a copy of it at the offset.</summary>
+    private readonly GroupHeader? NextHeaderAt(long offset) =>
         GroupHeader.TryRead(_segment.Slice((int)offset, GroupHeader.Bytes), _sequence, _segment.Length, out var header)
-        && header.Offset == offset && header.Ordinal == _ordinal
+        && header.Offset == End && header.Ordinal == _ordinal
             ? header : null;
+
+    private readonly GroupHeader? NextTrailer()
+    {
+        for (var end = End + JournalFormat.BlockBytes; end <= _segment.Length; end += JournalFormat.BlockBytes)
+        {
+            if (NextHeaderAt(end - GroupHeader.TrailerDistance) is { } trailer && trailer.End == end) return trailer;
+        }
+
+        return null;
+    }
 
     private readonly ReadOnlySpan<byte> Slot(int ordinal) =>
         _segment.Slice(JournalFormat.BlockBytes + ordinal * GroupHeader.Bytes, GroupHeader.Bytes);
 
     private readonly bool IsSlotZero(int ordinal) => JournalFormat.IsZero(Slot(ordinal));
-
-    private readonly bool IsBlockUnwritten(long offset) =>
-        _unwritten.AreAll(_segment.Slice((int)offset, JournalFormat.BlockBytes));
 }

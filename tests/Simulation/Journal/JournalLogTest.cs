@@ -54,7 +54,7 @@ public sealed class JournalLogTest
     }
 
     [Test]
-    public void One_flush_makes_data_and_identifier_durable()
+    public void A_commit_takes_one_flush()
     {
         _script.Append(1, 100);
         var before = _disk.Syncs;
