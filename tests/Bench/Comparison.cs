@@ -41,14 +41,15 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size, b
         return xid;
     }
 
-    /// <summary>Prints the table, after one for the cluster if there is one. Returns how many targets were missed.</summary>
+    /// <summary>Prints the table, after one for each other set-up of the product. Returns how many targets were missed.</summary>
     public int Print(TextWriter output)
     {
         var names = targets.Select(target => target.Name).ToList();
         var missed = 0;
-        if (names.Count > 1 && names.Remove(TargetRatio.ClusterName))
+        foreach (var setUp in new[] { TargetRatio.ServicesName, TargetRatio.ClusterName })
         {
-            missed = Print(output, TargetRatio.ClusterName, names);
+            if (names.Count == 1 || !names.Remove(setUp)) continue;
+            missed += Print(output, setUp, names);
             output.WriteLine();
         }
 

@@ -47,7 +47,7 @@ static bool PrintRate(BenchOptions options, uint xid)
 {
     using var share = options.Targets[0].Mount(xid);
     var file = new LargeFile(share, options.Name, options.Size);
-    Console.Out.WriteLine((long)(options.Command == "write" ? file.Write() : file.Read()));
+    Console.Out.WriteLine(FormattableString.Invariant($"{(options.Command == "write" ? file.Write() : file.Read()):0.00}"));
     return true;
 }
 

@@ -9,6 +9,9 @@ internal static class TargetRatio
     /// <summary>Three machines that were joined, each a process.</summary>
     public const string ClusterName = "cluster";
 
+    /// <summary>A gateway and three nodes, each a process, linked over TLS.</summary>
+    public const string ServicesName = "services";
+
     /// <summary>The product without a history, beside one with it.</summary>
     public const string PresentOnlyName = "no history";
 
@@ -22,6 +25,7 @@ internal static class TargetRatio
     /// <param name="isInMemory">The servers write to tmpfs. Only sequential writes have a target there.</param>
     public static double? Of(string product, string peer, Phase phase, bool isInMemory)
     {
+        if (product == ServicesName) return (peer, phase) is (GlusterName, Phase.SequentialRead) ? 1 : null;
         if (!isInMemory) return product == ClusterName ? OfCluster(peer, phase) : OnDisk(peer, phase);
         return (product, peer, phase) is (not ClusterName, GaneshaName, Phase.SequentialWrite) ? 0.6 : null;
     }

@@ -5,10 +5,10 @@ set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 work=$1 nasgate=$2
 shift 2
-rounds=15 rest=12 client=nfs cluster=serve events=power,leader,kill,stop,move overload=0 files=0
+rounds=15 rest=12 client=nfs cluster=serve events=power,leader,kill,stop,move overload=0 files=0 disks=ssd copy=0
 while [ $# -gt 0 ]; do
   case $1 in
-  --rounds | --rest | --client | --cluster | --events | --overload | --files) declare "${1#--}=${2:?bench: $1 needs a value}" ;;
+  --rounds | --rest | --client | --cluster | --events | --overload | --files | --disks | --copy) declare "${1#--}=${2:?bench: $1 needs a value}" ;;
   *) echo "bench: unknown option $1" >&2; exit 2 ;;
   esac
   shift 2
@@ -19,12 +19,16 @@ fail() { echo "bench failover: $*" >&2; exit 1; }
 [[ $client =~ ^(nfs|smb)$ ]] || fail "--client is nfs or smb"
 [[ $cluster =~ ^(serve|join)$ ]] || fail "--cluster is serve or join"
 [[ $files = 0 || $cluster-$files =~ ^join-[0-9]+$ ]] || fail "--files takes a whole number, and needs --cluster join"
+[[ $cluster-$disks =~ ^(.*-ssd|join-hdd)$ ]] || fail "--disks is ssd, or hdd with --cluster join"
+[[ $copy =~ ^[0-9]+$ ]] || fail "--copy takes a whole number"
 [[ ,$events =~ ^(,(power|leader|kill|move|stop))+$ ]] || fail "--events is a list of power, leader, kill, move and stop"
 [ "$(id -u)" = 0 ] || fail "needs root, because it creates network namespaces"
 tools=(linux.uml etcd curl)
 [ "$overload" = 0 ] || tools+=(strace)
+[ "$disks" = ssd ] || tools+=(gcc pkg-config)
 for tool in "${tools[@]}"; do command -v "$tool" >/dev/null || fail "needs $tool: run ./bench peers"; done
 
+. "$here/spinning-disks.sh"
 net=ngf-$$
 service=10.77.0.50
 control=(--secret-file "$work/secret" --control etcd=http://10.77.0.11:2379,10.77.0.12:2379,10.77.0.13:2379)
@@ -34,10 +38,12 @@ end_all() { ip netns pids "$1" 2>/dev/null | xargs -r kill -KILL 2>/dev/null || 
 is_gone() { ! kill -0 "$1" 2>/dev/null; }
 
 clean_up() {
+  end_disk_delays
   for namespace in "$net"{-1,-2,-3,}; do
     end_all "$namespace"
     ip netns del "$namespace" 2>/dev/null || true
   done
+  remove_spinning_disks
 }
 
 # await WHAT COMMAND...
@@ -167,6 +173,16 @@ create_client() {
   await "the client's first writes" has_written 5
 }
 
+# Another client overwrites a file of $copy MiB as fast as it can, and begins again when its connection breaks.
+start_copy() {
+  dotnet build "$here/Gateway.Bench.csproj" -c Release -v q -nologo -p:RunAnalyzers=false >&2
+  ask "$(holders)" history off >/dev/null
+  ip -n "$net" addr add 10.77.0.3/24 dev br0
+  (setsid ip netns exec "$net" sh -c 'while :; do timeout 60 "$@"; done' - dotnet "$here/../../artifacts/bin/Gateway.Bench/release/Gateway.Bench.dll" \
+    write --target "nasgate=$service:2049:2049:/files" --name copy --megabytes "$copy" >"$work/copies" 2>"$work/copy.log" </dev/null &)
+  await "the first copy" test -s "$work/copies"
+}
+
 # etcd_field MACHINE FIELD
 etcd_field() {
   on "$1" curl -s -m 5 -d '{}' "http://10.77.0.1$1:2379/v3/maintenance/status" | sed -n "s/.*\"$2\": *\"\([0-9]*\)\".*/\1/p"
@@ -214,7 +230,8 @@ measure() {
 errors() { grep -c ' error ' "$work/writes" || true; }
 
 run_events() {
-  local failed
+  local failed first events_run=0
+  first=$(epoch)
   printf '%s client, cluster by %s: the longest wait for a write, in seconds\n' "$client" "$cluster"
   printf '%-8s %7s %7s %7s  %s\n' event median worst errors rounds
   for event in ${events//,/ }; do
@@ -222,9 +239,13 @@ run_events() {
     [ "$cluster-$event" != join-leader ] || continue
     failed=$(errors)
     for ((round = 0; round < rounds; round++)); do measure "$event"; done >"$work/gaps"
+    events_run=$((events_run + rounds))
     sort -n "$work/gaps" | awk -v event="$event" -v errors=$(($(errors) - failed)) -v all="$(xargs <"$work/gaps")" \
       '{ gap[NR] = $1 } END { printf "%-8s %7s %7s %7d  %s\n", event, gap[int(NR / 2) + 1], gap[NR], errors, all }'
   done
+  await "an owner and two standbys" is_whole
+  echo "$(($(epoch) - first)) new epochs for $events_run events"
+  ((copy == 0)) || echo "the copy: median $(datamash median 1 <"$work/copies") MiB/s"
 }
 
 # Delays the flushes of the threads that write the journal, and leaves all other threads at full speed.
@@ -262,7 +283,9 @@ ip -n "$net" link add br0 type bridge
 ip -n "$net" tuntap add tap0 mode tap
 ip -n "$net" link set tap0 master br0 up
 ip -n "$net" link set br0 up
+[ "$disks" = ssd ] || for machine in 1 2 3; do add_spinning_disk "$work/disk$machine" "$work/m$machine" 12G; done
 "create_by_$cluster"
 await "an owner and two standbys" is_whole
 create_client
+((copy == 0)) || start_copy
 if [ "$overload" = 0 ]; then run_events; else run_overload; fi

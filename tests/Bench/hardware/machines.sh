@@ -1,7 +1,7 @@
 # Machines with a network port of $mbit Mbit/s, an SSD and a spinning disk. Machine N has the address 10.78.0.N and the directory $site/N.
 # Namespace 0 is the switch and the client.
-: "${here:?}" "${site:?}" "${mbit:?}"
-namespace=ngh-$$ machines=() spindles=() mounts=()
+: "${site:?}" "${mbit:?}"
+namespace=ngh-$$ machines=()
 
 # await WHAT COMMAND...
 await() {
@@ -28,6 +28,8 @@ listens() { [ -n "$(on "$1" ss -Hltn "sport = :$2")" ]; }
 
 sent_bytes() { client cat "/sys/class/net/port$1/statistics/rx_bytes"; }
 
+received_bytes() { client cat "/sys/class/net/port$1/statistics/tx_bytes"; }
+
 add_switch() {
   ip netns add "$namespace-0"
   machines+=(0)
@@ -41,21 +43,6 @@ add_machine() {
   machines+=("$1")
   client sh -ec "ip link add port$1 up master switch type veth peer name eth0 netns $namespace-$1; tc qdisc add dev port$1 $shape"
   on "$1" sh -ec "ip link set lo up; ip addr add 10.78.0.$1/24 dev eth0; ip link set eth0 up; tc qdisc add dev eth0 $shape"
-}
-
-add_spinning_disk() {
-  local machine=$site/$1 flags
-  read -r -a flags < <(pkg-config --cflags --libs fuse3)
-  [ -x "$site/spindle" ] || gcc -O2 -Wall -Werror -o "$site/spindle" "$here/spindle.c" "${flags[@]}"
-  truncate -s 64G "$machine/image"
-  mkfs.ext4 -q -E lazy_itable_init=0,lazy_journal_init=0 "$machine/image"
-  mkdir "$machine/arm"
-  setsid "$site/spindle" "$machine/image" "$machine/arm" &
-  spindles+=($!)
-  await "the disk of machine $1" test -f "$machine/arm/disk"
-  mounts=("$machine/arm" "${mounts[@]}")
-  mount -o loop "$machine/arm/disk" "$machine/hdd"
-  mounts=("$machine/hdd" "${mounts[@]}")
 }
 
 # Writes what a server has left in memory, so that the next phase does not pay for it.
@@ -73,17 +60,14 @@ is_off() {
 }
 
 remove_machines() {
-  local machine mount
-  [ ${#spindles[@]} = 0 ] || kill -USR1 "${spindles[@]}" || true
+  local machine
+  end_disk_delays
   for machine in "${machines[@]}"; do
+    [ -e "/run/netns/$namespace-$machine" ] || continue
     await "the end of machine $machine" is_off "$machine"
     ip netns del "$namespace-$machine"
   done
-  for mount in "${mounts[@]}"; do
-    await "$mount to be unused" umount "$mount"
-    # This also ends the copies of the mount in namespaces that other programs have made meanwhile.
-    rmdir "$mount"
-  done
-  machines=() spindles=() mounts=()
+  machines=()
+  remove_spinning_disks
   rm -rf --one-file-system "$site"
 }

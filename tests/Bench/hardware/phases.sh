@@ -110,6 +110,46 @@ both_churn() {
   note mkdir-longest "$longest / 1e6"
 }
 
+has_received() { (($(received_bytes 3) >= $1)); }
+
+# The rate counts from the first to the last tenth of the content, so it leaves out the start of the machine. Its disk has the rest
+# within one window of heal.
+refill_alone() {
+  local bytes before sent began
+  bytes=$(volume_status '[.nodes[].sliceBytes] | min')
+  lose_machine
+  drop_caches
+  before=$(received_bytes 3)
+  join_machine 3 &
+  await "the refill to begin" has_received $((before + bytes / 10))
+  began=$EPOCHREALTIME sent=$(sent_bytes 1)
+  await "the refill to end" has_received $((before + bytes * 9 / 10))
+  note refill "0.8 * $bytes / 2 ^ 20 / ($EPOCHREALTIME - $began)"
+  note refill-sent "($(sent_bytes 1) - $sent) / 0.8 / $bytes"
+  wait $!
+  await_copies
+}
+
+refill_beside_client() {
+  local alone beside
+  alone=$(nfs write before-refill)
+  await_copies
+  lose_machine
+  join_machine 3
+  await "the refill to begin" has_received $(($(received_bytes 3) + (16 << 20)))
+  beside=$(nfs write during-refill)
+  note refill-client "$beside / $alone"
+}
+
+# It needs content, and with an added disk the reinstalled machine would keep most of it.
+both_refill() {
+  [ "$disks" != mixed ] && [ "$round" != 0 ] || return 0
+  [ "$round" != 1 ] || megabytes=$((5 * megabytes)) nfs write content >/dev/null
+  await_copies
+  refill_alone
+  refill_beside_client
+}
+
 run_phase() {
   local load
   declare -A protocols=([nasgate]="nfs smb both" [ganesha]=nfs [gluster]=nfs [samba]=smb)

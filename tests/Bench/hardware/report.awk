@@ -35,6 +35,9 @@ function table(    limit, name) {
   row("cold-tree", "cold read of the tree, SMB, files/s")
   row("mkdir-median", "`mkdir` and `rmdir` under load, median, s")
   row("mkdir-longest", "the same, longest, s")
+  row("refill", "refill of a machine, MiB/s", line, "the line")
+  row("refill-sent", "the share of it that the owner sends")
+  row("refill-client", "large write during a refill, as a ratio to before")
 }
 
 END {

@@ -19,19 +19,20 @@ while [ $# -gt 0 ]; do
   --tree) tree=${2:-}; [ -d "$tree" ] || refuse "--tree takes a directory"; shift ;;
   --no-peers) peers=() ;;
   ssd | hdd | mixed) setups+=("$1") ;;
-  write | creates | small | tree | cold | churn) phases+=("$1") ;;
+  write | creates | small | tree | cold | churn | refill) phases+=("$1") ;;
   *) refuse "unknown option $1" ;;
   esac
   shift
 done
 [ ${#setups[@]} -gt 0 ] || setups=(ssd hdd mixed)
-[ ${#phases[@]} -gt 0 ] || phases=(write creates small tree cold churn)
+[ ${#phases[@]} -gt 0 ] || phases=(write creates small tree cold churn refill)
 [ "$(id -u)" = 0 ] || refuse "hardware needs root"
 for tool in etcd smbclient jq curl datamash vmtouch gcc pkg-config ${peers[0]+ganesha.nfsd glusterd smbd}; do
   command -v "$tool" >/dev/null || refuse "$tool is missing: run ./bench peers"
 done
 pkg-config fuse3 || refuse "libfuse3-dev is missing: run ./bench peers"
 
+. "$here/../spinning-disks.sh"
 . "$here/machines.sh"
 . "$here/servers.sh"
 . "$here/phases.sh"

@@ -7,7 +7,7 @@ add_machines() { # DISKS MACHINE...
   local machine
   for machine in "${@:2}"; do
     add_machine "$machine"
-    [ "$1" = ssd ] || add_spinning_disk "$machine"
+    [ "$1" = ssd ] || add_spinning_disk "$site/$machine" "$site/$machine/hdd" 64G
   done
 }
 
@@ -24,13 +24,23 @@ has_all_copies() { volume_status '.role == "owner" and all(.nodes[]; .state == "
 
 is_tolerant() { administer 1 machine list | grep 'tolerates 1 failure'; }
 
+join_machine() { boot "$1" join 10.78.0.1 "$(administer 1 invite | grep -o 'nasgate1-[^ ]*')"; }
+
+is_down() { volume_status 'any(.nodes[]; .state != "up")'; }
+
+# Ends machine 3 and empties its disk.
+lose_machine() {
+  await "the end of machine 3" is_off 3
+  rm -r "${site:?}/3/$data" "$site/3/nasgate.log"
+  await "the owner to miss machine 3" is_down
+}
+
 start_nasgate() {
-  local machine token
+  local machine
   data=${1/mixed/ssd}/data
   add_machines "$1" 1 2 3
   boot 1 up --listen 0.0.0.0
-  token=$(administer 1 invite | grep -o 'nasgate1-[^ ]*')
-  for machine in 2 3; do boot "$machine" join 10.78.0.1 "$token"; done
+  for machine in 2 3; do join_machine "$machine"; done
   await "a copy on each machine" is_tolerant
   # The kernel does not know the kinds of these disks.
   [ "$1" != mixed ] || for machine in 1 2 3; do
