@@ -116,7 +116,8 @@ has_received() { (($(received_bytes 3) >= $1)); }
 # within one window of heal.
 refill_alone() {
   local bytes before sent began
-  bytes=$(volume_status '[.nodes[].sliceBytes] | min')
+  # Without the open segment, which may be empty.
+  bytes=$(($(du -scB1 "$site/3/$data"/node*/volumes/*/slices-* | tail -n 1 | cut -f1) - (128 << 20)))
   lose_machine
   drop_caches
   before=$(received_bytes 3)
