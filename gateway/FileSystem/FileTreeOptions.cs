@@ -47,6 +47,12 @@ public sealed record FileTreeOptions
     /// <summary>The same for the volume, as last counted in the background. From half of it on, the data of all files moves.</summary>
     public long InlineBytesPerVolumeMax { get; init; } = 512L << 20;
 
+    /// <summary>A merge rewrites at least this much before it pauses.</summary>
+    internal long MergeBurstBytesMin { get; init; } = 32L << 20;
+
+    /// <summary>Longer than the nodes keep a replaced slice (<c>ReplicationOptions.DiscardDelay</c>).</summary>
+    internal TimeSpan MergePause { get; init; } = TimeSpan.FromSeconds(6);
+
     /// <summary>Slices of a file that cleaning adds up at once. More take further passes over its extents.</summary>
     internal int CleanedSlicesMax { get; init; } = 128 << 10;
 

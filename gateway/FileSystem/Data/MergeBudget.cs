@@ -7,19 +7,23 @@ namespace Gateway.FileSystem.Data;
 /// What one merge of a file may rewrite. The runs are met in the order of the file, but those with the smallest extents gain the most. So
 /// their share is reserved first.
 /// </summary>
-internal sealed class MergeBudget(long bytes)
+internal sealed class MergeBudget(long earned)
 {
     /// <summary>By the logarithm of the mean extent.</summary>
     private readonly long[] _reserved = new long[32];
+    private long _left = earned;
+
+    /// <summary>What the merge may rewrite between two pauses. A full budget is twice the file, so this is a tenth of the file at most.</summary>
+    public long BurstBytes { get; } = earned / 20;
 
     public void Reserve(RelocatedRun run) => _reserved[RankOf(run)] += run.SliceBytes;
 
     public bool TryTake(RelocatedRun run)
     {
         var (rank, cost) = (RankOf(run), run.SliceBytes);
-        if (cost > Math.Max(0, bytes - _reserved.Take(rank).Sum())) return false;
+        if (cost > Math.Max(0, _left - _reserved.Take(rank).Sum())) return false;
 
-        bytes -= cost;
+        _left -= cost;
         _reserved[rank] = Math.Max(0, _reserved[rank] - cost);
         return true;
     }
