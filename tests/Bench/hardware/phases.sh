@@ -112,12 +112,14 @@ both_churn() {
 
 has_received() { (($(received_bytes 3) >= $1)); }
 
+# Without the open segment, which may be empty.
+stored_bytes() { echo $(($(du -scB1 "$site/3/$data"/node*/volumes/*/slices-* | tail -n 1 | cut -f1) - (128 << 20))); }
+
 # The rate counts from the first to the last tenth of the content, so it leaves out the start of the machine. Its disk has the rest
 # within one window of heal.
 refill_alone() {
   local bytes before sent began
-  # Without the open segment, which may be empty.
-  bytes=$(($(du -scB1 "$site/3/$data"/node*/volumes/*/slices-* | tail -n 1 | cut -f1) - (128 << 20)))
+  bytes=$(stored_bytes)
   lose_machine
   drop_caches
   before=$(received_bytes 3)
@@ -132,14 +134,19 @@ refill_alone() {
 }
 
 refill_beside_client() {
-  local alone beside
+  local alone beside refilled
   alone=$(nfs write before-refill)
   await_copies
+  refilled=$(($(received_bytes 3) + $(stored_bytes)))
   lose_machine
   join_machine 3
   await "the refill to begin" has_received $(($(received_bytes 3) + (16 << 20)))
   beside=$(nfs write during-refill)
-  note refill-client "$beside / $alone"
+  if has_received $((refilled + (megabytes << 20))); then
+    echo "bench: the refill ended before the client's write, so that has no figure" >&2
+  else
+    note refill-client "$beside / $alone"
+  fi
 }
 
 # It needs content, and with an added disk the reinstalled machine would keep most of it.
