@@ -1,3 +1,5 @@
+using Gateway.FileSystem;
+
 namespace Gateway.Smb;
 
 /// <summary>The limits of the SMB server. Work beyond them waits in the client's socket, is refused, or closes the connection.</summary>
@@ -5,6 +7,12 @@ internal sealed record SmbLimits
 {
     /// <summary>Largest READ, WRITE and buffer of other commands, for dialects with multi-credit requests.</summary>
     public const int TransferBytesMax = 8 << 20;
+
+    /// <summary>
+    /// What NEGOTIATE offers for WRITE: one slice. A client with 16 MiB in flight then keeps sending while its earlier writes become durable.
+    /// Longer ones are accepted, because a mount keeps the size that an earlier version offered.
+    /// </summary>
+    public const int OfferedWriteBytesMax = FileSystemLimits.TransferBytesMax;
 
     /// <summary>The same for SMB 2.0.2, and for a request that pays one credit (MS-SMB2 3.3.5.2.5).</summary>
     public const int CreditBytes = 64 << 10;

@@ -118,7 +118,7 @@ internal static class Negotiate
             Capabilities = settled.ServerCapabilities,
             MaxTransactBytes = transferBytes,
             MaxReadBytes = transferBytes,
-            MaxWriteBytes = transferBytes,
+            MaxWriteBytes = Math.Min(transferBytes, SmbLimits.OfferedWriteBytesMax),
             SystemTime = server.Time.GetUtcNow().ToFileTime(),
             SecurityBuffer = server.Authenticator.Hints,
             Contexts = contexts,

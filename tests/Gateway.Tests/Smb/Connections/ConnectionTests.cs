@@ -36,7 +36,7 @@ public sealed class ConnectionTests
     {
         var answer = await _client.NegotiateAsync(dialect);
         Assert.That(answer.Dialect, Is.EqualTo(dialect));
-        Assert.That(answer.MaxWriteBytes, Is.EqualTo(transferBytes));
+        Assert.That(answer.MaxWriteBytes, Is.EqualTo(Math.Min(transferBytes, 4 << 20)));
         Assert.That(answer.ServerGuid, Is.EqualTo(SmbHost.DefaultOptions.ServerGuid));
         Assert.That(_client.SigningAlgorithm, Is.EqualTo(signing));
         Assert.That(_client.Cipher, Is.EqualTo(cipher));
