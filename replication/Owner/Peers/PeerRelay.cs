@@ -52,7 +52,7 @@ internal sealed class PeerRelay(NodeAddress address, NodeLink link, bool relaysO
 
     private async Task<NodeOutcome?> RequestAsync(WriteSliceRequest write, PeerRelay source, SliceId stored, CancellationToken cancellation)
     {
-        var began = Load.Begin(write.Slice.Length);
+        var transfer = Load.Begin(write.Slice.Length);
         NodeOutcome? outcome = null;
         if (CanPull(source) && source.Granted is var (from, key))
         {
@@ -61,7 +61,7 @@ internal sealed class PeerRelay(NodeAddress address, NodeLink link, bool relaysO
             if (answer.Answered) outcome = Note(from.Node, answer.Reply);
         }
 
-        Load.End(write.Slice.Length, began, isDirect: false, isStored: outcome == NodeOutcome.Ok);
+        Load.End(transfer, isDirect: false, isStored: outcome == NodeOutcome.Ok);
         _pulls.Give(CostOf(write));
         return outcome;
     }

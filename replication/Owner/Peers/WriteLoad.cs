@@ -8,17 +8,19 @@ internal sealed class WriteLoad(TimeProvider time)
     public static readonly TimeSpan PatienceMin = TimeSpan.FromMilliseconds(400);
 
     private static readonly TimeSpan SampleLife = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Jitter = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _gate = new();
     private (TimeSpan Latency, long At) _direct;
-    private TimeSpan _latency;
+    private TimeSpan _pace;
     private long _bytes;
 
-    public (long Bytes, TimeSpan Latency) Current
+    /// <summary>The pace is the time of the last slice, without its wait behind earlier ones. So a full line does not make a node slow.</summary>
+    public (long Bytes, TimeSpan Pace) Current
     {
         get
         {
-            lock (_gate) return (_bytes, _latency);
+            lock (_gate) return (_bytes, _pace);
         }
     }
 
@@ -36,28 +38,39 @@ internal sealed class WriteLoad(TimeProvider time)
         }
     }
 
-    /// <returns>The timestamp for <see cref="End"/>.</returns>
-    public long Begin(int bytes)
+    public static bool IsSlow(TimeSpan pace, TimeSpan beside) => pace > 2 * beside + Jitter;
+
+    /// <summary>The same behind a source. If that is not slow itself, its direct sends show how full the line is.</summary>
+    public TimeSpan PatienceBehind(WriteLoad source)
     {
-        lock (_gate) _bytes += bytes;
-        return time.GetTimestamp();
+        var (own, other) = (Patience, source.Patience);
+        return other > own && !IsSlow(source.Current.Pace, beside: Current.Pace) ? other : own;
     }
 
-    public void End(int bytes, long began, bool isDirect, bool isStored)
+    public Transfer Begin(int bytes)
+    {
+        lock (_gate) return new Transfer(bytes, _bytes += bytes, time.GetTimestamp());
+    }
+
+    public void End(Transfer transfer, bool isDirect, bool isStored)
     {
         var now = time.GetTimestamp();
         lock (_gate)
         {
-            _bytes -= bytes;
+            _bytes -= transfer.Bytes;
             if (!isStored) return;
-            _latency = time.GetElapsedTime(began, now);
-            if (isDirect) _direct = (_latency, now);
+            var latency = time.GetElapsedTime(transfer.Began, now);
+            _pace = latency * transfer.Bytes / Math.Max(1, transfer.QueuedBytes);
+            if (isDirect) _direct = (latency, now);
         }
     }
 
     /// <summary>A node that hangs gives no answer that would show how slow it is.</summary>
     public void NoteLate(TimeSpan waited)
     {
-        lock (_gate) _latency = waited > _latency ? waited : _latency;
+        lock (_gate) _pace = waited > _pace ? waited : _pace;
     }
+
+    /// <param name="QueuedBytes">Its own, and those that were under way before it.</param>
+    public readonly record struct Transfer(int Bytes, long QueuedBytes, long Began);
 }

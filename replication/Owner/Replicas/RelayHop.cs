@@ -45,7 +45,7 @@ internal sealed class RelayHop(WriteLoad source, WriteLoad target, TimeProvider 
     // The patience grows while a burst fills the line.
     private async Task<bool> IsInTimeAsync(Task step)
     {
-        while (!step.IsCompleted && target.Patience - time.GetElapsedTime(_began) is { TotalMilliseconds: >= 1 } left)
+        while (!step.IsCompleted && target.PatienceBehind(source) - time.GetElapsedTime(_began) is { TotalMilliseconds: >= 1 } left)
             await step.WaitAsync(left, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return step.IsCompleted;
     }

@@ -209,9 +209,9 @@ internal sealed class ReplicaWrite
         var keeper = _nodes.Keeper(_slice.Id);
         var payload = _buffer.Share() with { IsSpare = keeper is not null && peer != keeper };
         var load = _slice.Length >= RelayChain.BytesMin ? peer.Relay.Load : null;
-        var began = load?.Begin(_slice.Length) ?? 0;
+        var transfer = load?.Begin(_slice.Length) ?? default;
         var answer = await peer.Slices.WriteSliceAsync(Request, payload, CancellationToken.None);
-        load?.End(_slice.Length, began, isDirect: true, isStored: answer.Reply.Outcome == NodeOutcome.Ok);
+        load?.End(transfer, isDirect: true, isStored: answer.Reply.Outcome == NodeOutcome.Ok);
         return answer.Answered ? answer.Reply.Outcome : null;
     }
 

@@ -101,10 +101,10 @@ internal sealed class RelayWorld
 
     private async Task<NodeOutcome?> SendAsync(Node node, WriteSliceRequest write, byte[] bytes)
     {
-        var began = node.Load.Begin(bytes.Length);
+        var transfer = node.Load.Begin(bytes.Length);
         await PassAsync(Fault.None);
         var outcome = (await StoreAsync(node, write, bytes)).Outcome;
-        node.Load.End(bytes.Length, began, isDirect: true, isStored: outcome == NodeOutcome.Ok);
+        node.Load.End(transfer, isDirect: true, isStored: outcome == NodeOutcome.Ok);
         return node.Disk == Fault.Silent ? null : outcome;
     }
 

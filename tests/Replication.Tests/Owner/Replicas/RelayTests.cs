@@ -53,6 +53,18 @@ public sealed class RelayTests
     }
 
     [Test]
+    public async Task Slices_that_queue_take_the_same_way()
+    {
+        await StartAsync();
+        var gate = new TaskCompletionSource();
+        _nodes[0].Gate = gate.Task;
+        var writes = Enumerable.Range(0, 20).Select(_ => WriteAsync()).ToList();
+        gate.SetResult();
+        await Task.WhenAll(writes);
+        Assert.That(_lines.Select(line => line.Bytes.Length / Large), Is.EqualTo(new[] { 20, 0, 0 }));
+    }
+
+    [Test]
     public async Task A_node_that_hangs_is_passed_by_and_then_comes_last()
     {
         await StartAsync();
