@@ -2,8 +2,8 @@
 # shellcheck disable=SC2154 # run.sh sets the variables of a round.
 declare -A machine_of=([nasgate]=1 [ganesha]=4 [gluster]=5 [samba]=8)
 
-# note FIGURE EXPRESSION. Round 0 only warms up.
-note() { [ "$round" = 0 ] || printf '%s\t%s\t%s\t%s\n' "$disks" "$1" "$server" "$(awk "BEGIN { print $2 }")" | tee -a "$results" >&2; }
+# note FIGURE EXPRESSION. The first rounds only warm up.
+note() { [[ $round = warm* ]] || printf '%s\t%s\t%s\t%s\n' "$disks" "$1" "$server" "$(awk "BEGIN { print $2 }")" | tee -a "$results" >&2; }
 
 nfs() { # COMMAND NAME [OPTION...]
   local mount_port=20048
@@ -151,7 +151,7 @@ refill_beside_client() {
 
 # It needs content, and with an added disk the reinstalled machine would keep most of it.
 both_refill() {
-  [ "$disks" != mixed ] && [ "$round" != 0 ] || return 0
+  [[ $disks != mixed && $round != warm* ]] || return 0
   [ "$round" != 1 ] || megabytes=$((5 * megabytes)) nfs write content >/dev/null
   await_copies
   refill_alone

@@ -6,15 +6,16 @@ export LC_ALL=C.UTF-8
 here=$(dirname "$(readlink -f "$0")")
 site=$1/site source=$1/source results=$1/results.tsv program=$2 nasgate=$3
 shift 3
-mbit=1000 rounds=3 megabytes=200 files=60000 small_files=200 tree='' setups=() phases=() peers=(ganesha gluster samba)
+mbit=1000 rounds=3 warm_up=1 megabytes=200 files=60000 small_files=200 tree='' setups=() phases=() peers=(ganesha gluster samba)
 
 refuse() { echo "bench: $1" >&2; exit 2; }
 
 while [ $# -gt 0 ]; do
   case $1 in
-  --mbit | --rounds | --megabytes | --files)
+  --mbit | --rounds | --warm-up | --megabytes | --files)
     [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || refuse "$1 takes a positive number"
-    declare "${1#--}=$2"
+    option=${1#--}
+    declare "${option/-/_}=$2"
     shift ;;
   --tree) tree=${2:-}; [ -d "$tree" ] || refuse "--tree takes a directory"; shift ;;
   --no-peers) peers=() ;;
@@ -58,7 +59,9 @@ measure() {
   add_switch
   for server in "${servers[@]}"; do "start_$server" "$disks"; done
   # Only Nasgate compiles its code while it runs.
-  for phase in "${phases[@]}"; do server=nasgate round=0 megabytes=32 files=5000 run_phase "$phase"; done
+  for round in $(seq -f 'warm%g' "$warm_up"); do
+    for phase in "${phases[@]}"; do server=nasgate files=5000 run_phase "$phase"; done
+  done
   for ((round = 1; round <= rounds; round++)); do
     measure_flushes
     for phase in "${phases[@]}"; do
