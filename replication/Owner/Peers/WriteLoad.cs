@@ -4,23 +4,35 @@ namespace Gateway.Replication.Owner.Peers;
 /// <remarks>Any thread.</remarks>
 internal sealed class WriteLoad(TimeProvider time)
 {
+    /// <summary>More than clients have under way.</summary>
+    private const int StepBytes = 32 << 20;
+
     /// <summary>Leaves time to send the slice directly, within a second in all.</summary>
     public static readonly TimeSpan PatienceMin = TimeSpan.FromMilliseconds(400);
 
     private static readonly TimeSpan SampleLife = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Jitter = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>The source may be slow itself, so its queue must not take more of the second.</summary>
+    private static readonly TimeSpan PatienceBehindMax = TimeSpan.FromMilliseconds(750);
+
+    /// <summary>Below <see cref="PatienceBehindMax"/> by the time of a slice.</summary>
+    private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(600);
 
     private readonly Lock _gate = new();
     private (TimeSpan Latency, long At) _direct;
     private TimeSpan _pace;
+    private TimeSpan _timePerMebibyte;
     private long _bytes;
 
-    /// <summary>The pace is the time of the last slice, without its wait behind earlier ones. So a full line does not make a node slow.</summary>
-    public (long Bytes, TimeSpan Pace) Current
+    /// <summary>
+    /// The length of the queue in coarse steps, by its bytes or its time. The pace is the time of the last slice without its wait behind
+    /// earlier ones, so a full line does not make a node slow.
+    /// </summary>
+    public (long Steps, TimeSpan Pace) Current
     {
         get
         {
-            lock (_gate) return (_bytes, _pace);
+            lock (_gate) return (Math.Max(_bytes / StepBytes, (long)(_timePerMebibyte * _bytes / (1 << 20) / StepTime)), _pace);
         }
     }
 
@@ -38,14 +50,8 @@ internal sealed class WriteLoad(TimeProvider time)
         }
     }
 
-    public static bool IsSlow(TimeSpan pace, TimeSpan beside) => pace > 2 * beside + Jitter;
-
-    /// <summary>The same behind a source. If that is not slow itself, its direct sends show how full the line is.</summary>
-    public TimeSpan PatienceBehind(WriteLoad source)
-    {
-        var (own, other) = (Patience, source.Patience);
-        return other > own && !IsSlow(source.Current.Pace, beside: Current.Pace) ? other : own;
-    }
+    /// <summary>The same behind a source. While only that gets direct sends, they show how full the line is.</summary>
+    public TimeSpan PatienceBehind(WriteLoad source) => new(Math.Max(Patience.Ticks, Math.Min(source.Patience.Ticks, PatienceBehindMax.Ticks)));
 
     public Transfer Begin(int bytes)
     {
@@ -60,7 +66,8 @@ internal sealed class WriteLoad(TimeProvider time)
             _bytes -= transfer.Bytes;
             if (!isStored) return;
             var latency = time.GetElapsedTime(transfer.Began, now);
-            _pace = latency * transfer.Bytes / Math.Max(1, transfer.QueuedBytes);
+            _pace = latency * transfer.Bytes / transfer.QueuedBytes;
+            _timePerMebibyte = latency * (1 << 20) / transfer.QueuedBytes;
             if (isDirect) _direct = (latency, now);
         }
     }

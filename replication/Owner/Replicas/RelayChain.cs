@@ -8,11 +8,7 @@ internal static class RelayChain
     /// <summary>A shorter slice takes less time on the line than a further hop would.</summary>
     public const int BytesMin = 256 << 10;
 
-    /// <summary>
-    /// Queues within this step count as equal. It is more than clients have under way, so that successive slices take the same way. Otherwise
-    /// they would share the owner's port, and meet the pulls at the ports of the nodes.
-    /// </summary>
-    private const int QueueStep = 32 << 20;
+    private static readonly TimeSpan Jitter = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Indexes of <see cref="SliceNodes.Peers"/>. The owner sends directly to the nodes that are not among them.</summary>
     public static int[] Of(SliceNodes nodes, int bytes)
@@ -25,12 +21,13 @@ internal static class RelayChain
         return ready < 2 ? [] : Sort(nodes);
     }
 
-    // The client waits for the first nodes, so a slow one comes last.
+    // The client waits for the first nodes, so a slow one comes last. Otherwise successive slices take the same way. On different
+    // ways they would share the owner's port, and meet the pulls at the ports of the nodes.
     private static int[] Sort(SliceNodes nodes)
     {
         var loads = nodes.Peers.Index().Where(one => one.Item.Relay.IsReady)
             .Select(one => (one.Index, Load: one.Item.Relay.Load.Current)).ToList();
-        var best = loads.Min(one => (TimeSpan?)one.Load.Pace) ?? default;
-        return [.. loads.OrderBy(one => (one.Load.Bytes / QueueStep, WriteLoad.IsSlow(one.Load.Pace, best))).Select(one => one.Index)];
+        var slow = 2 * loads.Min(one => (TimeSpan?)one.Load.Pace) + Jitter;
+        return [.. loads.OrderBy(one => (one.Load.Steps, one.Load.Pace > slow)).Select(one => one.Index)];
     }
 }

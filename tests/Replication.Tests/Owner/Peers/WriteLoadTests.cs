@@ -11,24 +11,31 @@ public sealed class WriteLoadTests
     private readonly ManualTime _time = new();
 
     [Test]
-    public void A_queue_does_not_make_a_node_slow() => Assert.That(Store(6, Pace, isDirect: true).Current, Is.EqualTo((0L, Pace)));
+    public void A_queue_does_not_make_a_node_slow() => Assert.That(Store(6).Current, Is.EqualTo((0L, Pace)));
 
-    [Test]
-    public void A_full_line_to_the_source_extends_the_wait() =>
-        Assert.That(Store(1, Pace, isDirect: false).PatienceBehind(Store(6, Pace, isDirect: true)), Is.EqualTo(12 * Pace));
+    [TestCase(5, 0)]
+    [TestCase(7, 1)]
+    public void A_queue_counts_when_it_takes_long(int slices, int steps)
+    {
+        var load = Store(1);
+        load.Begin(slices << 20);
+        Assert.That(load.Current.Steps, Is.EqualTo(steps));
+    }
 
-    [Test]
-    public void A_slow_source_does_not() =>
-        Assert.That(Store(1, Pace, isDirect: false).PatienceBehind(Store(2, 3 * Pace, isDirect: true)), Is.EqualTo(WriteLoad.PatienceMin));
+    [TestCase(1, 400)]
+    [TestCase(3, 600)]
+    [TestCase(20, 750)]
+    public void A_full_line_to_the_source_extends_the_wait_within_a_limit(int slices, int milliseconds) =>
+        Assert.That(new WriteLoad(_time).PatienceBehind(Store(slices)).TotalMilliseconds, Is.EqualTo(milliseconds));
 
     // The slices begin together, and end one after the other.
-    private WriteLoad Store(int slices, TimeSpan pace, bool isDirect)
+    private WriteLoad Store(int slices)
     {
         var load = new WriteLoad(_time);
         foreach (var transfer in Enumerable.Range(0, slices).Select(_ => load.Begin(1 << 20)).ToList())
         {
-            _time.Advance(pace);
-            load.End(transfer, isDirect, isStored: true);
+            _time.Advance(Pace);
+            load.End(transfer, isDirect: true, isStored: true);
         }
 
         return load;
