@@ -9,8 +9,8 @@ internal sealed record SmbLimits
     public const int TransferBytesMax = 8 << 20;
 
     /// <summary>
-    /// What NEGOTIATE offers for WRITE: one slice. A client with 16 MiB in flight then keeps sending while its earlier writes become durable.
-    /// Longer ones are accepted, because a mount keeps the size that an earlier version offered.
+    /// What NEGOTIATE offers for WRITE: one slice. A client with 16 MiB in flight then keeps sending while its earlier writes become
+    /// durable. Longer ones are accepted, because a mount keeps the size that an earlier version offered.
     /// </summary>
     public const int OfferedWriteBytesMax = FileSystemLimits.TransferBytesMax;
 

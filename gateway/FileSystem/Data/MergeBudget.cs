@@ -13,7 +13,7 @@ internal sealed class MergeBudget(long earned)
     private readonly long[] _reserved = new long[32];
     private long _left = earned;
 
-    /// <summary>What the merge may rewrite between two pauses. A full budget is twice the file, so this is a tenth of the file at most.</summary>
+    /// <summary>What the merge may rewrite between two pauses: a tenth of the file if the budget is full.</summary>
     public long BurstBytes { get; } = earned / 20;
 
     public void Reserve(RelocatedRun run) => _reserved[RankOf(run)] += run.SliceBytes;

@@ -121,7 +121,8 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
             if (!isDone || from == 0) return;
 
             rewritten += runs.Sum(run => (long)run.SliceBytes);
-            if (budget is null || rewritten < Math.Max(options.MergeBurstBytesMin, budget.BurstBytes) || _paused.Count >= PausedMax) continue;
+            if (budget is null || rewritten < Math.Max(options.MergeBurstBytesMin, budget.BurstBytes) || _paused.Count >= PausedMax)
+                continue;
 
             _paused[inode] = new PausedMerge(ranges, budget, from, clock.GetTimestamp());
             return;

@@ -51,7 +51,8 @@ internal sealed class WriteLoad(TimeProvider time)
     }
 
     /// <summary>The same behind a source. While only that gets direct sends, they show how full the line is.</summary>
-    public TimeSpan PatienceBehind(WriteLoad source) => new(Math.Max(Patience.Ticks, Math.Min(source.Patience.Ticks, PatienceBehindMax.Ticks)));
+    public TimeSpan PatienceBehind(WriteLoad source) =>
+        new(Math.Max(Patience.Ticks, Math.Min(source.Patience.Ticks, PatienceBehindMax.Ticks)));
 
     public Transfer Begin(int bytes)
     {
