@@ -73,10 +73,10 @@ internal sealed class WriteLoad(TimeProvider time)
         }
     }
 
-    /// <summary>A node that hangs gives no answer that would show how slow it is.</summary>
+    /// <summary>A node that hangs gives no answer that would show how slow it is. One without a slice was held up by its source.</summary>
     public void NoteLate(TimeSpan waited)
     {
-        lock (_gate) _pace = waited > _pace ? waited : _pace;
+        lock (_gate) _pace = _bytes > 0 && waited > _pace ? waited : _pace;
     }
 
     /// <param name="QueuedBytes">Its own, and those that were under way before it.</param>

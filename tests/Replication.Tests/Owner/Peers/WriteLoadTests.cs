@@ -13,6 +13,15 @@ public sealed class WriteLoadTests
     [Test]
     public void A_queue_does_not_make_a_node_slow() => Assert.That(Store(6).Current, Is.EqualTo((0L, Pace)));
 
+    [Test]
+    public void A_node_is_late_only_with_a_slice_under_way([Values] bool isUnderWay)
+    {
+        var load = Store(1);
+        if (isUnderWay) load.Begin(1 << 20);
+        load.NoteLate(4 * Pace);
+        Assert.That(load.Current.Pace, Is.EqualTo(isUnderWay ? 4 * Pace : Pace));
+    }
+
     [TestCase(5, 0)]
     [TestCase(7, 1)]
     public void A_queue_counts_when_it_takes_long(int slices, int steps)
