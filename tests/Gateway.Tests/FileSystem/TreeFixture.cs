@@ -3,6 +3,7 @@ using System.Text;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
 using Gateway.Replication.Store;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -109,6 +110,19 @@ public abstract class TreeFixture
         var result = await Tree.Reader.ReadAsync(inode, offset, buffer, Root, DataAccess.OwnerOverride);
         Assert.That(result.Status, Is.EqualTo(FileStatus.Ok));
         return buffer[..result.Bytes];
+    }
+
+    protected async Task CheckContentAsync(InodeId inode, byte[] content)
+    {
+        foreach (var (at, part) in content.Chunk(1 << 20).Index()) Assert.That((await ReadAsync(inode, at << 20, 1 << 20)).SequenceEqual(part));
+    }
+
+    private protected List<Extent> ExtentsOf(InodeId inode, long from = 0, long to = long.MaxValue)
+    {
+        var extents = new List<Extent>();
+        using var rows = Store.OpenSnapshot();
+        ExtentRows.Collect(rows, inode.Number, from, to, int.MaxValue, extents);
+        return extents;
     }
 
     protected async Task<List<(string Name, ulong Cookie)>> ListAsync(

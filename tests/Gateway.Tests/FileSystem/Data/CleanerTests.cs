@@ -44,7 +44,7 @@ public sealed class CleanerTests : HistoryFixture
         await TestContext.Out.WriteLineAsync($"space {space:0.00}, writes {writes:0.00}");
         Assert.That(space, Is.LessThan(2.2));
         Assert.That(writes, Is.LessThan(4));
-        await CheckAsync(_file);
+        await CheckContentAsync(_file, _content);
         await AssertItEndsAsync();
     }
 
@@ -59,7 +59,7 @@ public sealed class CleanerTests : HistoryFixture
         }
 
         Assert.That(Store.Slices.StoredBytes - _content.Length, Is.LessThanOrEqualTo(_written * 9 / 4));
-        await CheckAsync(_file);
+        await CheckContentAsync(_file, _content);
     }
 
     [Test]
@@ -74,7 +74,7 @@ public sealed class CleanerTests : HistoryFixture
             return null;
         };
 
-        await CheckAsync(_file, _content[..MiB]);
+        await CheckContentAsync(_file, _content[..MiB]);
 
         Assert.That(reads, Is.EqualTo(8));
     }
@@ -87,8 +87,8 @@ public sealed class CleanerTests : HistoryFixture
         for (var i = 0; i < 100; i++) await OverwriteAsync(2 * MiB + i * 2 * Block, Block);
         await RunRoundAsync();
 
-        Assert.That(ExtentsIn(2 * MiB, 2 * MiB + 199 * Block), Has.Count.EqualTo(1));
-        Assert.That(ExtentsIn(0, MiB), Has.Count.GreaterThan(2));
+        Assert.That(ExtentsOf(_file, 2 * MiB, 2 * MiB + 199 * Block), Has.Count.EqualTo(1));
+        Assert.That(ExtentsOf(_file, 0, MiB), Has.Count.GreaterThan(2));
     }
 
     [Test]
@@ -101,8 +101,8 @@ public sealed class CleanerTests : HistoryFixture
             await RunRoundAsync();
         }
 
-        Assert.That(ExtentsIn(0, MiB), Has.Count.LessThan(100));
-        await CheckAsync(_file);
+        Assert.That(ExtentsOf(_file, 0, MiB), Has.Count.LessThan(100));
+        await CheckContentAsync(_file, _content);
     }
 
     [Test]
@@ -117,10 +117,10 @@ public sealed class CleanerTests : HistoryFixture
         await RunRoundAsync();
 
         Assert.That((UsedBytes(), await AttributesAsync(_file)), Is.EqualTo((MiB, attributes)));
-        await CheckAsync(_file);
+        await CheckContentAsync(_file, _content);
         await AssertItEndsAsync();
         await RestoreAsync("/f", before, "/old");
-        await CheckAsync(await FindAsync(Tree.Root, "old"), content);
+        await CheckContentAsync(await FindAsync(Tree.Root, "old"), content);
     }
 
     [Test]
@@ -149,7 +149,7 @@ public sealed class CleanerTests : HistoryFixture
     {
         await MakeAsync(8 * MiB);
         await PunchAsync(MiB, 6 * MiB);
-        Store.Slices.Discard([ExtentsIn(0, 1).Single().Slice.Id]);
+        Store.Slices.Discard([ExtentsOf(_file, 0, 1).Single().Slice.Id]);
         await AssertItEndsAsync();
 
         Assert.That((UsedBytes(), await ReadStatusAsync(Tree, _file, Root) == FileStatus.Ok), Is.EqualTo((5 * MiB, false)));
@@ -171,7 +171,7 @@ public sealed class CleanerTests : HistoryFixture
         await RunRoundAsync();
 
         Assert.That(_written, Is.EqualTo(100));
-        await CheckAsync(_file);
+        await CheckContentAsync(_file, _content);
     }
 
     [Test]
@@ -215,7 +215,7 @@ public sealed class CleanerTests : HistoryFixture
         await ReopenAsync();
         await RunRoundAsync();
         Assert.That(UsedBytes(), Is.EqualTo(17 * MiB));
-        await CheckAsync(_file);
+        await CheckContentAsync(_file, _content);
     }
 
     [Test]
@@ -260,8 +260,8 @@ public sealed class CleanerTests : HistoryFixture
         if (restarts) await ReopenAsync();
         await RunRoundAsync();
 
-        Assert.That(ExtentsIn(0, long.MaxValue).Where(extent => extent.IsInline), Is.Empty);
-        Assert.That(ExtentsIn(40 * MiB, 41 * MiB), Has.Count.EqualTo(restarts ? 1 : 8));
+        Assert.That(ExtentsOf(_file).Where(extent => extent.IsInline), Is.Empty);
+        Assert.That(ExtentsOf(_file, 40 * MiB, 41 * MiB), Has.Count.EqualTo(restarts ? 1 : 8));
     }
 
     private async Task PunchUncountedAsync(int offset)
@@ -303,18 +303,5 @@ public sealed class CleanerTests : HistoryFixture
         Assert.That(Churn.FindDue(rows, 0), Is.Null);
     }
 
-    private async Task CheckAsync(InodeId file, byte[]? content = null)
-    {
-        foreach (var (at, part) in (content ?? _content).Chunk(MiB).Index()) Assert.That((await ReadAsync(file, at * MiB, MiB)).SequenceEqual(part));
-    }
-
-    private long UsedBytes() => ExtentsIn(0, long.MaxValue).Where(extent => !extent.IsInline).Select(extent => extent.Slice).Distinct().Sum(slice => (long)slice.Length);
-
-    private List<Extent> ExtentsIn(long from, long to)
-    {
-        var extents = new List<Extent>();
-        using var rows = Store.OpenSnapshot();
-        ExtentRows.Collect(rows, _file.Number, from, to, int.MaxValue, extents);
-        return extents;
-    }
+    private long UsedBytes() => ExtentsOf(_file).Where(extent => !extent.IsInline).Select(extent => extent.Slice).Distinct().Sum(slice => (long)slice.Length);
 }

@@ -1,5 +1,4 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Tables;
 using Gateway.Replication.Slices;
 using Gateway.Tests.FileSystem.History;
 
@@ -38,7 +37,7 @@ public sealed class MergePauseTests : HistoryFixture
         Assert.That(await CountMergedAfterAsync(1), Is.EqualTo(2));
         Assert.That(await CountMergedAfterAsync(1), Is.EqualTo(2));
         Assert.That(await CountMergedAfterAsync(5), Is.EqualTo(3));
-        await CheckContentAsync();
+        await CheckContentAsync(_file, _content);
     }
 
     [Test]
@@ -48,9 +47,9 @@ public sealed class MergePauseTests : HistoryFixture
         await WriteAsync(_file, _content.Length - Block, _content[^Block..]);
 
         Assert.That(await CountMergedAfterAsync(3), Is.EqualTo(1));
-        Assert.That(Extents().Where(extent => extent.IsInline), Is.Empty);
+        Assert.That(ExtentsOf(_file).Where(extent => extent.IsInline), Is.Empty);
         for (var burst = 0; burst < 3; burst++) await CountMergedAfterAsync(6);
-        await CheckContentAsync();
+        await CheckContentAsync(_file, _content);
     }
 
     [Test]
@@ -58,12 +57,12 @@ public sealed class MergePauseTests : HistoryFixture
     {
         for (var at = 0; at < 32 * Block; at += 2 * Block) await WriteAsync(_file, at, _content[at..(at + Block)]);
         await CountMergedAfterAsync(3);
-        Assert.That(Extents().Count(extent => extent.End <= Slice), Is.EqualTo(32));
+        Assert.That(ExtentsOf(_file).Count(extent => extent.End <= Slice), Is.EqualTo(32));
 
         for (var burst = 0; burst < 3; burst++) await CountMergedAfterAsync(6);
 
-        Assert.That(Extents().Count(extent => extent.End <= Slice), Is.EqualTo(2));
-        await CheckContentAsync();
+        Assert.That(ExtentsOf(_file).Count(extent => extent.End <= Slice), Is.EqualTo(2));
+        await CheckContentAsync(_file, _content);
     }
 
     [Test]
@@ -81,19 +80,6 @@ public sealed class MergePauseTests : HistoryFixture
     {
         Advance(seconds);
         await Tree.RunBackgroundRoundAsync();
-        return Extents().Count(extent => extent.Length > Slice / 2);
-    }
-
-    private async Task CheckContentAsync()
-    {
-        foreach (var (at, part) in _content.Chunk(1 << 20).Index()) Assert.That((await ReadAsync(_file, at << 20, 1 << 20)).SequenceEqual(part));
-    }
-
-    private List<Extent> Extents()
-    {
-        var extents = new List<Extent>();
-        using var rows = Store.OpenSnapshot();
-        ExtentRows.Collect(rows, _file.Number, 0, long.MaxValue, int.MaxValue, extents);
-        return extents;
+        return ExtentsOf(_file).Count(extent => extent.Length > Slice / 2);
     }
 }
