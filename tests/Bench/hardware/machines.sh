@@ -1,6 +1,6 @@
 # Machines with a network port of $mbit Mbit/s, an SSD and a spinning disk. Machine N has the address 10.78.0.N and the directory $site/N.
 # Namespace 0 is the switch and the client.
-: "${site:?}" "${mbit:?}"
+: "${site:?}" "${mbit:?}" "${queues:?}"
 namespace=ngh-$$ machines=()
 
 # await WHAT COMMAND...
@@ -30,6 +30,18 @@ sent_bytes() { client cat "/sys/class/net/port$1/statistics/rx_bytes"; }
 
 received_bytes() { client cat "/sys/class/net/port$1/statistics/tx_bytes"; }
 
+# shape_port MACHINE DEVICE. The kernel may lack fq_codel, so a fair port is modelled by a second queue for packets below 2 KiB.
+shape_port() {
+  local rate="rate ${mbit}mbit burst 256k"
+  if [ "$queues" = fifo ]; then
+    echo "qdisc add dev $2 root tbf $rate latency 20ms"
+  else
+    echo "qdisc add dev $2 root handle 1: htb default 2"
+    printf "class add dev $2 parent 1: classid 1:%s htb $rate cburst 256k quantum 65536\n" 1 2
+    echo "filter add dev $2 parent 1: protocol ip u32 match u16 0 0xf800 at 2 flowid 1:1"
+  fi | tc -n "$namespace-$1" -batch -
+}
+
 add_switch() {
   ip netns add "$namespace-0"
   machines+=(0)
@@ -37,12 +49,13 @@ add_switch() {
 }
 
 add_machine() {
-  local shape="root tbf rate ${mbit}mbit burst 256k latency 20ms"
   mkdir -p "$site/$1"/{run,ssd,hdd}
   ip netns add "$namespace-$1"
   machines+=("$1")
-  client sh -ec "ip link add port$1 up master switch type veth peer name eth0 netns $namespace-$1; tc qdisc add dev port$1 $shape"
-  on "$1" sh -ec "ip link set lo up; ip addr add 10.78.0.$1/24 dev eth0; ip link set eth0 up; tc qdisc add dev eth0 $shape"
+  client ip link add "port$1" up master switch type veth peer name eth0 netns "$namespace-$1"
+  on "$1" sh -ec "ip link set lo up; ip addr add 10.78.0.$1/24 dev eth0; ip link set eth0 up"
+  shape_port 0 "port$1"
+  shape_port "$1" eth0
 }
 
 # Writes what a server has left in memory, so that the next phase does not pay for it.

@@ -6,7 +6,7 @@ export LC_ALL=C.UTF-8
 here=$(dirname "$(readlink -f "$0")")
 site=$1/site source=$1/source results=$1/results.tsv program=$2 nasgate=$3
 shift 3
-mbit=1000 rounds=3 warm_up=1 megabytes=200 files=60000 small_files=200 tree='' setups=() phases=() peers=(ganesha gluster samba)
+mbit=1000 queues=fifo rounds=3 warm_up=1 megabytes=200 files=60000 small_files=200 tree='' setups=() phases=() peers=(ganesha gluster samba)
 
 refuse() { echo "bench: $1" >&2; exit 2; }
 
@@ -18,6 +18,7 @@ while [ $# -gt 0 ]; do
     declare "${option/-/_}=$2"
     shift ;;
   --tree) tree=${2:-}; [ -d "$tree" ] || refuse "--tree takes a directory"; shift ;;
+  --fair-ports) queues=fair ;;
   --no-peers) peers=() ;;
   ssd | hdd | mixed) setups+=("$1") ;;
   write | creates | small | tree | cold | churn | refill) phases+=("$1") ;;
