@@ -22,25 +22,31 @@ public static class DiskKinds
 
     public static DiskKind? Parse(string? name) => name switch { "ssd" => DiskKind.Ssd, "hdd" => DiskKind.Hdd, _ => null };
 
-    public static DiskKind Find(string directory) => ReadOverride(directory) ?? Detect(directory);
+    public static DiskKind Find(string directory) => Watch(directory)();
+
+    /// <summary>
+    /// Returns a function that finds the present kind. A disk that fails keeps its last one. Otherwise the SSD beside it would leave the
+    /// fast tier, and the rebuild would take the space of the journal.
+    /// </summary>
+    public static Func<DiskKind> Watch(string directory)
+    {
+        var detected = Detect(directory);
+        var last = detected;
+        return () =>
+        {
+            try
+            {
+                return last = ReadOverride(directory) ?? detected;
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                return last;
+            }
+        };
+    }
 
     public static DiskKind Detect(string directory) =>
         BlockDevices.Examine(directory, IsSolid) switch { true => DiskKind.Ssd, false => DiskKind.Hdd, null => DiskKind.Unknown };
-
-    /// <summary>Null if there is none, or it cannot be read. A wrong kind costs only speed, so that must not stop a node.</summary>
-    public static DiskKind? ReadOverride(string directory)
-    {
-        try
-        {
-            var file = new FileInfo(Path.Combine(directory, FileName));
-            if (!file.Exists || file.Length > FileBytesMax) return null;
-            return Parse(File.ReadAllText(file.FullName).Trim().ToLowerInvariant());
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
 
     /// <param name="kind">Null to detect it again.</param>
     /// <exception cref="IOException">The directory is missing, or its disk fails.</exception>
@@ -53,6 +59,19 @@ public static class DiskKinds
 
     internal static bool? IsSolid(string mounts, string path, string sysfs) =>
         BlockDevices.AreAll(BlockDevices.Of(mounts, path, sysfs), IsSolid);
+
+    private static DiskKind? ReadOverride(string directory)
+    {
+        try
+        {
+            using var file = File.OpenText(Path.Combine(directory, FileName));
+            return file.BaseStream.Length > FileBytesMax ? null : Parse(file.ReadToEnd().Trim().ToLowerInvariant());
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+    }
 
     // Whatever is behind them, virtio disks claim to spin, and loop devices without a block device claim not to.
     private static bool? IsSolid(string device) => BlockDevices.Below(device) is [_, ..] lower

@@ -36,7 +36,6 @@ internal sealed class VolumeCopy : IAsyncDisposable
     {
         (_options, _time, _loggers) = (options, time, loggers);
         _logger = loggers.CreateLogger<VolumeCopy>();
-        var detected = DiskKinds.Detect(options.DataDirectory);
         _directory = new BackendNodeOptions
         {
             Node = options.Node,
@@ -46,7 +45,7 @@ internal sealed class VolumeCopy : IAsyncDisposable
             SliceSegmentBytes = options.SliceSegmentBytes,
             Retired = retired,
             HeldVolumes = heldVolumes,
-            FindDiskKind = () => DiskKinds.ReadOverride(options.DataDirectory) ?? detected,
+            FindDiskKind = DiskKinds.Watch(options.DataDirectory),
             Failed = OnFailed,
         };
         _current = Open(_directory with { OwnersEnded = options.IsPrivate });

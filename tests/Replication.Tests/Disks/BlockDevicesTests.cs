@@ -63,14 +63,25 @@ public sealed class BlockDevicesTests
         Assert.That(DiskKinds.Find(directory), Is.EqualTo(kind ?? DiskKinds.Detect(directory)));
     }
 
-    [TestCase("\ufeffSSD\r\n", ExpectedResult = DiskKind.Ssd)]
-    [TestCase("hdd", ExpectedResult = DiskKind.Hdd)]
-    [TestCase("sdd", ExpectedResult = null)]
-    public DiskKind? An_override_may_be_written_by_hand(string text)
+    [Test]
+    public void A_disk_that_fails_keeps_its_kind([Values(DiskKind.Ssd, DiskKind.Hdd)] DiskKind kind)
+    {
+        var directory = Directory.CreateDirectory($"{_sysfs}/failing{kind}").FullName;
+        var find = DiskKinds.Watch(directory);
+        DiskKinds.Override(directory, kind);
+        Assert.That(find(), Is.EqualTo(kind));
+        Directory.Delete(directory, recursive: true);
+        Assert.That(find(), Is.EqualTo(kind));
+    }
+
+    [TestCase("\ufeffSSD\r\n", DiskKind.Ssd)]
+    [TestCase("hdd", DiskKind.Hdd)]
+    [TestCase("sdd", null)]
+    public void An_override_may_be_written_by_hand(string text, DiskKind? kind)
     {
         var directory = Directory.CreateDirectory($"{_sysfs}/{Path.GetRandomFileName()}").FullName;
         File.WriteAllText($"{directory}/disk-kind", text);
-        return DiskKinds.ReadOverride(directory);
+        Assert.That(DiskKinds.Find(directory), Is.EqualTo(kind ?? DiskKinds.Detect(directory)));
     }
 
     [Test]
