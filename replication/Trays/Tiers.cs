@@ -18,6 +18,19 @@ internal static class Tiers
         return nodes.ConvertAll(node => node.Node.Kind == DiskKind.Ssd && hosts.Contains(node.Node.Location) ? AsFast(node) : node);
     }
 
+    /// <summary>The hosts without a spinning disk that must take a copy of all large content, and have far less space for it.</summary>
+    public static List<string> FindLimitingHosts(NodeMap map, Protection protection)
+    {
+        var hosts = map.Nodes.Where(node => node.Node.State == StorageState.Active).GroupBy(node => node.Node.Location).ToList();
+        if (!map.Nodes.Any(node => node.IsFastTier) || hosts.Exists(host => host.Any(node => !node.Answers))) return [];
+
+        var spinning = hosts.FindAll(host => host.Any(node => node.Node.Kind == DiskKind.Hdd));
+        var small = hosts.FindAll(host => 2 * SizeOf(host) < spinning.Min(other => (long?)SizeOf(other)));
+        return hosts.Count - small.Count < protection.AsCopies.Width ? [.. small.Select(host => host.Key).Order()] : [];
+
+        static long SizeOf(IEnumerable<NodeFacts> host) => host.Sum(node => node.UsedBytes + node.FreeBytes);
+    }
+
     private static NodeFacts AsFast(NodeFacts node)
     {
         var headroom = Math.Min(node.FreeBytes, Math.Min(node.TotalBytes / HeadroomShare, HeadroomBytesMax));

@@ -61,6 +61,12 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
             tray, tray.Shards.Replace(moved, moved with { Node = target.Name, Number = NextNumber(tray) }), MoveReason.Balance, bytes));
     }
 
+    /// <summary>Counts a move of an earlier round. Only the fast tier needs that: other nodes refuse what does not fit.</summary>
+    public void NoteUnreported(TrayChange change)
+    {
+        foreach (var shard in change.Added.Where(shard => map[shard.Node].IsFastTier)) NoteAdded(shard, change.Bytes);
+    }
+
     /// <summary>Above any fill: large trays leave an SSD first, then old ones. Null if no shard can move to its tier.</summary>
     public double? RankTierMove(Tray tray, long bytes) =>
         TierMoves.Find(tray, bytes) is null ? null : tray.IsSmall ? uint.MaxValue - tray.OpenedSecond : double.MaxValue;
@@ -134,10 +140,12 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
 
     private TrayChange Note(TrayChange change)
     {
-        foreach (var shard in change.Added)
-            _planned[shard.Node] = _planned.GetValueOrDefault(shard.Node) + change.Bytes / shard.DataColumns;
+        foreach (var shard in change.Added) NoteAdded(shard, change.Bytes);
         return change;
     }
+
+    private void NoteAdded(Shard shard, long bytes) =>
+        _planned[shard.Node] = _planned.GetValueOrDefault(shard.Node) + bytes / shard.DataColumns;
 
     // All shards anew; none if the nodes are too few.
     private List<Shard> Replace(Tray tray, Protection shape, long bytes)

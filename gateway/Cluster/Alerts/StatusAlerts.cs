@@ -70,7 +70,9 @@ internal sealed class StatusAlerts
         {
             yield return AlertRule.LittleRoom.Raise(
                 volume.Name, $"Volume {volume.Name} is more than 90% full",
-                "Delete files or snapshots, or add a node: nasgate node add NEW --for space");
+                volume.Layout?.LimitingHosts is [_, ..] hosts
+                    ? $"Delete files or snapshots, or give {string.Join(" and ", hosts)} a spinning disk. Run there: nasgate disk add PATH"
+                    : "Delete files or snapshots, or add a node: nasgate node add NEW --for space");
         }
 
         if (volume.History is { IsShortened: true }) yield return Shortened(volume, volume.History);

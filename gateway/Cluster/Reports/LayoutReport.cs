@@ -39,6 +39,10 @@ internal sealed record LayoutReport
     /// <remarks>Not in the JSON: the owner raises the alert.</remarks>
     internal bool NeedsAbsentNodes { get; init; }
 
+    /// <inheritdoc cref="LayoutStatus.LimitingHosts"/>
+    /// <remarks>Not in the JSON, where the warnings name them.</remarks>
+    internal IReadOnlyList<string> LimitingHosts { get; init; } = [];
+
     /// <summary>How many more of these may fail before the volume stops.</summary>
     public required int JournalSurvives { get; init; }
 
@@ -64,6 +68,7 @@ internal sealed record LayoutReport
         Domain = LayoutRules.NameOf(status.Domain),
         Survives = status.Survives,
         NeedsAbsentNodes = status.NeedsAbsentNodes,
+        LimitingHosts = status.LimitingHosts,
         JournalSurvives = status.JournalSurvives,
         Work = status.Work is not { } work ? null : new LayoutWorkReport(
             NameOf(work.Reason), work.BytesLeft, work.BytesTotal, Math.Round(work.BytesPerSecond),

@@ -18,6 +18,7 @@ internal sealed class LayoutProgress(TimeProvider time)
         var (layout, voters) = (record.Layout!, record.Members.Select(member => member.NodeId).ToList());
         var places = map.Nodes.Where(node => node.Stays && census.IsWhole(node.Name)).GroupBy(node => map.DomainOf(node.Name))
             .SelectMany(domain => domain.Take(map.PerDomainMax(layout.Protection.AsCopies)).Select((node, at) => (node.Name, at)));
+        var limiting = Tiers.FindLimitingHosts(map, layout.Protection);
         return new LayoutStatus
         {
             Layout = layout,
@@ -29,7 +30,8 @@ internal sealed class LayoutProgress(TimeProvider time)
                 ?? map.Survives(places.OrderBy(place => place.at).Take(layout.Protection.AsCopies.Width).Select(place => place.Name), 1),
             NeedsAbsentNodes = census.NeedsAbsentNodes,
             JournalSurvives = map.Survives(voters.Where(node => map[node].Answers), QuorumRule.Majority(voters.Count)),
-            Warnings = [.. Warn(layout, map)],
+            LimitingHosts = limiting,
+            Warnings = [.. Warn(layout, map), .. limiting.Select(host => $"{host} has no spinning disk, and limits the volume: add one")],
             Nodes =
             [
                 .. map.Nodes.Select(node => new StorageStanding(

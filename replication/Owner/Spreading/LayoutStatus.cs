@@ -34,6 +34,9 @@ public sealed record LayoutStatus
     /// <summary>The most urgent moves that are due; null when there are none.</summary>
     public LayoutWork? Work { get; init; }
 
+    /// <inheritdoc cref="Tiers.FindLimitingHosts"/>
+    public IReadOnlyList<string> LimitingHosts { get; init; } = [];
+
     /// <summary>One line each.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 

@@ -56,11 +56,11 @@ internal sealed class TrayCensus(NodeMap map, TrayPlan plan, Predicate<string> i
         }
 
         var survives = Count(tray, bytes);
-        if (reason is { } due && due != MoveReason.Tidy) _dueBytes[due] = _dueBytes.GetValueOrDefault(due) + bytes;
+        if (reason is { } due && due != MoveReason.Tidy) CountDue(due, bytes);
         if (!mayMove) return reason;
 
         if (reason is not null) Offer(new DueTray(tray, bytes, isCold, reason.Value), -survives);
-        else if (plan.RankTierMove(tray, bytes) is { } rank) Offer(new DueTray(tray, bytes, isCold, MoveReason.Balance), rank);
+        else if (plan.RankTierMove(tray, bytes) is { } rank) OfferToTier(new DueTray(tray, bytes, isCold, MoveReason.Balance), rank);
         else if (_isUneven) Offer(new DueTray(tray, bytes, isCold, MoveReason.Balance), plan.FillOf(tray));
         return reason;
     }
@@ -82,6 +82,15 @@ internal sealed class TrayCensus(NodeMap map, TrayPlan plan, Predicate<string> i
         Survives = Math.Min(Survives ?? survives, survives);
         NeedsAbsentNodes |= survives < 0 && tray.Shards.Count(shard => map[shard.Node].Answers) < protection.DataColumns;
         return survives;
+    }
+
+    private void CountDue(MoveReason reason, long bytes) => _dueBytes[reason] = _dueBytes.GetValueOrDefault(reason) + bytes;
+
+    // Not all small trays will move: that depends on how full the SSD gets.
+    private void OfferToTier(DueTray due, double rank)
+    {
+        if (!due.Tray.IsSmall) CountDue(due.Reason, due.Bytes);
+        Offer(due, rank);
     }
 
     // Empty trays come first: they cost nothing, and may be all that keeps a node from leaving.

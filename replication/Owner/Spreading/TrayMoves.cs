@@ -23,6 +23,9 @@ internal sealed class TrayMoves(ITraySite site, Action ended, TimeProvider time)
     private readonly TrayMove _move = new(site, TrayRules.Correct);
     private readonly Dictionary<TrayId, (TrayChange Change, Task<bool> Running)> _running = [];
     private readonly Dictionary<TrayId, long> _failedAt = [];
+
+    /// <summary>Moves that have ended since the last reports.</summary>
+    private readonly Queue<(TrayChange Change, long EndedAt)> _unreported = [];
     private long _endedAt = time.GetTimestamp();
 
     /// <summary>The last move that ended has failed.</summary>
@@ -36,10 +39,11 @@ internal sealed class TrayMoves(ITraySite site, Action ended, TimeProvider time)
     public async Task CollectAsync()
     {
         foreach (var tray in _failedAt.Where(failed => time.GetElapsedTime(failed.Value) > RetryAfter).ToList()) _failedAt.Remove(tray.Key);
+        while (_unreported.TryPeek(out var oldest) && time.GetElapsedTime(oldest.EndedAt) >= ReportsAfter) _unreported.Dequeue();
         foreach (var (tray, move) in _running.Where(move => move.Value.Running.IsCompleted).ToList())
         {
             _running.Remove(tray);
-            if (move.Change.Bytes != 0) _endedAt = time.GetTimestamp();
+            if (move.Change.Bytes != 0) _unreported.Enqueue((move.Change, _endedAt = time.GetTimestamp()));
             HasFailed = !await move.Running;
             if (HasFailed) _failedAt[tray] = time.GetTimestamp();
         }
@@ -48,6 +52,8 @@ internal sealed class TrayMoves(ITraySite site, Action ended, TimeProvider time)
     /// <summary>Starts as many of the due changes as may run. True if one had no nodes to go to.</summary>
     public bool Start(IEnumerable<DueTray> due, TrayPlan plan, CancellationToken cancellation)
     {
+        foreach (var earlier in Running.Concat(_unreported.Select(move => move.Change))) plan.NoteUnreported(earlier);
+
         var isStuck = false;
         var mayBalance = Running.All(change => change.Bytes == 0) && time.GetElapsedTime(_endedAt) >= ReportsAfter;
         foreach (var (tray, bytes, isCold, reason) in due.TakeWhile(_ => _running.Count < RunningMax))

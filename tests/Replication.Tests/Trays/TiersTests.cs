@@ -29,6 +29,27 @@ public sealed class TiersTests
     [TestCase(Two, ExpectedResult = 1.5)]
     public double An_ssd_limits_the_volume_only_if_a_copy_has_no_other_place(string nodes) => (double)Maps.Of(nodes).Fits(Three) / Maps.FreeBytes;
 
+    [TestCase($"{Two} cSsd", ExpectedResult = "c")]
+    [TestCase("aSsd aHdd bSsd c", ExpectedResult = "b c")]
+    [TestCase($"{Two} cSsd cHdd", ExpectedResult = "")]
+    [TestCase($"{Two} cSsd cHdd:gone", ExpectedResult = "")]
+    [TestCase($"{Two} cSsd dHdd", ExpectedResult = "")]
+    [TestCase("aHdd bHdd cSsd", ExpectedResult = "")]
+    public string A_host_that_lacks_its_spinning_disk_is_named(string nodes) => string.Join(' ', Tiers.FindLimitingHosts(Maps.Of(nodes), Three));
+
+    [Test]
+    public void A_rebuild_counts_what_earlier_rounds_put_on_the_ssd([Values] bool isFirst)
+    {
+        var map = Maps.Of($"{Two} cSsd cHdd:gone");
+        var tray = new Tray(default, 0, [.. "aHdd bHdd cHdd".Split(' ').Select(Shard.FirstCopy)]);
+        var (first, second) = (new TrayPlan(map, Three, 100, new Random(1)), new TrayPlan(map, Three, 100, new Random(1)));
+        if (!isFirst) second.NoteUnreported(Rebuild(first)!);
+
+        Assert.That(Rebuild(second), isFirst ? Is.Not.Null : Is.Null);
+
+        TrayChange? Rebuild(TrayPlan plan) => plan.Decide(tray, Maps.FreeBytes / 2, isCold: false, MoveReason.Rebuild);
+    }
+
     [TestCase("aHdd bSsd", false, 0.1, ExpectedResult = "aHdd bHdd")]
     [TestCase("aHdd bHdd", false, 0.1, ExpectedResult = null)]
     [TestCase("aHdd aSsd", false, 0.1, ExpectedResult = null)]
