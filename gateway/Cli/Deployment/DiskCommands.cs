@@ -38,6 +38,9 @@ internal sealed class DiskCommands(Verbs verbs)
 
     private static string StateOf(DiskReport disk) => disk.Problem is null ? disk.State : $"{disk.State}: it {PlainText.Of(disk.Problem)}";
 
+    private static string NameDisks(DiskList all) =>
+        all.Items.Count == 0 ? "see nasgate disk list" : $"it has {PlainText.Of(string.Join(", ", all.Items.Select(disk => disk.Path)))}";
+
     private static string NodesOf(DiskReport disk) => string.Join(' ', disk.Nodes);
 
     private static string SizeOf(DiskReport disk) => disk.TotalBytes is { } total ? StatusTables.Size(total) : "";
@@ -53,17 +56,6 @@ internal sealed class DiskCommands(Verbs verbs)
         return volumes.FindAll(
             volume => volume.Nodes.Any(one => one.Id == node) || volume.Layout?.Nodes.Any(one => one.Id == node) == true);
     }
-
-    // In a cluster, the other machines have the other copies.
-    private static string DescribeRisk(DiskList all, DiskReport leaving)
-    {
-        var left = all.Items.Count(one => one.Path != leaving.Path && one.State == "up");
-        return leaving.Port is null && left < 3 ? $" With {CountText.Format(left, "disk")} left, the loss of one can lose files." : "";
-    }
-
-    private static IEnumerable<string> DescribeKinds(Invocation run, List<DiskReport> disks) =>
-        disks.Where(disk => disk.Kind is null && disks.Exists(other => other.Kind is not null)).Select(disk =>
-            $"The kind of {disk.Path} is unknown. To set it: {run.FormatCommand($"disk set {ShellWord.Quote(disk.Path)} --kind KIND")}");
 
     private string PathOf(Invocation run) =>
         Path.TrimEndingDirectorySeparator(run.IsLocal && run.Get(_path) != "" ? Path.GetFullPath(run.Get(_path)) : run.Get(_path));
@@ -86,14 +78,14 @@ internal sealed class DiskCommands(Verbs verbs)
             disk,
             [
                 $"Added {disk.Path} as {disk.Nodes[0]}. Have it mounted at every start of this machine.", .. note,
-                .. DescribeKinds(run, working),
+                .. DiskAdvice.DescribeKinds(working, disk, run.FormatCommand),
                 $"To see the space and the protection: {run.FormatCommand($"volume show {volume.Name}")}",
             ]);
     }
 
     private DiskReport Find(Invocation run, DiskList all) => all.Items
         .FirstOrDefault(one => one.Path == PathOf(run) || one.Nodes.Contains(run.Get(_path)))
-        ?? throw new OperationException(ErrorCode.NotFound, $"{PathOf(run)} is not a disk of this machine", "see nasgate disk list");
+        ?? throw new OperationException(ErrorCode.NotFound, $"{PathOf(run)} is not a disk of this machine", NameDisks(all));
 
     private async Task ShowAsync(Invocation run)
     {
@@ -117,7 +109,7 @@ internal sealed class DiskCommands(Verbs verbs)
         var disk = Find(run, all);
         if (!disk.IsAdded) throw new SettingException($"{disk.Path} is the data directory, which cannot be removed");
 
-        var (node, risk) = (disk.Nodes[0], DescribeRisk(all, disk));
+        var (node, risk) = (disk.Nodes[0], DiskAdvice.DescribeRemoval(all.Items, disk));
         var question = $"The other disks take over the content of {disk.Path}, and {node} is deleted.{risk}";
         if (!run.Get(_yes)) await LayoutCommands.ConfirmAsync(run, question, node);
 

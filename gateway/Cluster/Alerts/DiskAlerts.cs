@@ -16,19 +16,23 @@ internal static class DiskAlerts
             $"{machine.Key}:{disk.Path}", view.Machines.Count == 0 ? $"The {disk}" : $"On machine {machine.Key}, the {disk}",
             Advise(disk, view.Find(machine.Key)));
 
-    /// <summary>Names the disk in an alert about a node on an added disk of this machine.</summary>
-    public static Alert Restate(Alert alert, IReadOnlyList<MachineNode> own, IReadOnlyList<FailedDisk>? failed = null)
+    /// <summary>Names the disk in an alert about a node on an added disk: of this machine, or one that has failed in another.</summary>
+    /// <param name="failed">The disks of this machine.</param>
+    public static Alert Restate(Alert alert, MachineView view, IReadOnlyList<MachineNode> own, IReadOnlyList<FailedDisk> failed)
     {
         if (alert.Rule != AlertRule.NodeAway.Name && alert.Rule != AlertRule.Damage.Name) return alert;
         if (alert.Advice.EndsWith(StatusAlerts.FullAdvice, StringComparison.Ordinal)) return alert;
-        if (own.FirstOrDefault(node => node.Name == alert.Subject.Split('/')[^1])?.Disk is not { } disk) return alert;
 
+        var name = alert.Subject.Split('/')[^1];
+        var other = own.Any(node => node.Name == name) ? null : view.MachineOf(name);
+        if ((other?.Nodes ?? own).FirstOrDefault(node => node.Name == name)?.Disk is not { } disk) return alert;
+
+        var fault = (other is null ? failed : view.FailedDisks.GetValueOrDefault(other.Name))?.FirstOrDefault(one => one.Path == disk);
+        if (other is not null && fault is null) return alert;
         return alert with
         {
-            Summary = $"{alert.Summary} (disk {disk})",
-            Advice = alert.Rule == AlertRule.Damage.Name ? alert.Advice
-                : failed?.FirstOrDefault(one => one.Path == disk) is { State: FailedDisk.Misplaced } misplaced ? Advise(misplaced, null)
-                : AdviseOnAdded(disk),
+            Summary = $"{alert.Summary} (disk {disk}{(other is null ? "" : $" of {other.Name}")})",
+            Advice = fault is not null ? Advise(fault, other) : alert.Rule == AlertRule.Damage.Name ? alert.Advice : AdviseOnAdded(disk),
         };
     }
 
@@ -39,5 +43,6 @@ internal static class DiskAlerts
         : $"See the kernel's log. Repair the disk and restart {machine.Name}, or remove it: nasgate machine remove {machine.Name}";
 
     private static string AdviseOnAdded(string disk) =>
-        $"Check that the disk is mounted. If it has failed, add another, and run: nasgate disk remove {ShellWord.Quote(disk)}";
+        "Check that the disk is mounted. If it has failed, add another at a new mount point, "
+        + $"and run: nasgate disk remove {ShellWord.Quote(disk)}";
 }

@@ -33,7 +33,8 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         var domain = gateway.Domain.Health.FindAlerts(gateway.Options.Name);
         var loops = LoopAlerts.Find(gateway.Loops.Reports, gateway.Options.Name, _control.Length > 0, gateway.Time.GetUtcNow());
         var failed = gateway.DiskWatch.Failed;
-        var restated = MachineAlerts.Restate(FindByRules(volumes), survey).Select(alert => DiskAlerts.Restate(alert, own, failed));
+        var restated = MachineAlerts.Restate(FindByRules(volumes), survey)
+            .Select(alert => DiskAlerts.Restate(alert, survey.View, own, failed));
         return [.. restated, .. DiskAlerts.Find(survey.View, gateway.Options.Name, failed), .. domain, .. loops];
     }
 

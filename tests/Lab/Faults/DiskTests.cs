@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Gateway.Lab.Life.World;
 
 namespace Gateway.Lab.Faults;
 
@@ -101,6 +102,44 @@ public sealed class DiskTests
 
         Task LocatedAsync(string locations) => _machines.AwaitAsync(1, Show, volume => volume.TryGetProperty("layout", out var layout)
             && string.Join(' ', layout.GetProperty("nodes").EnumerateArray().Select(LocationOf).Order(StringComparer.Ordinal)) == locations);
+    }
+
+    [Test]
+    public async Task TheRebuildOfAFailedDiskLeavesRoomOnTheSsdBesideIt()
+    {
+        const int ssdMebibytes = 700, contentMebibytes = 400;
+        var ssd = _machines.Directory.MountSmall(LabMachines.NameOf(2), ssdMebibytes);
+        string[] disks = [.. "acd".Select(name => _machines.Directory.MountSmall($"{name}", 4000))];
+        using var failing = new LoopDisk(_machines.Directory["b"], 4000);
+        try
+        {
+            await _machines.UpAsync(1, "--listen", "0.0.0.0");
+            await _machines.GrowAsync();
+            foreach (var machine in (int[])[1, 2, 3]) await _machines.RunAsync(machine, "disk", "set", _machines.DataOf(machine), "--kind", "ssd");
+            await _machines.RunAsync(1, "disk", "add", disks[0], "--kind", "hdd", "--yes");
+            await _machines.RunAsync(3, "disk", "add", disks[1], "--kind", "hdd");
+            await SaysAsync("m2 has no spinning disk, and limits the volume");
+            Assert.That(await _machines.RunAsync(2, "disk", "add", failing.Point, "--kind", "hdd"), Does.Contain($"large files to {failing.Point}"));
+            await _machines.AwaitAsync(1, Show, volume => volume.GetProperty("availableBytes").GetInt64() > 2L << 30);
+            await _machines.ShellAsync(1, $"head -c {contentMebibytes}M /dev/urandom > {Content}; nasgate file put /large < {Content}");
+
+            failing.Fail();
+            await SaysAsync("cannot be written");
+            await _machines.RunAsync(1, "node", "lost", "m2-2");
+            await SaysAsync("to rebuild; waiting: too few nodes");
+            Assert.That(new DriveInfo(ssd).AvailableFreeSpace >> 20, Is.GreaterThan(ssdMebibytes / 5));
+            await SaysAsync("its journal 1");
+            Assert.That((await _machines.TryAsync(2, "disk", "remove", failing.Point)).Output, Does.Contain("large files go to the SSD"));
+
+            await _machines.RunAsync(2, "disk", "add", disks[2], "--kind", "hdd");
+            await _machines.RunAsync(2, "disk", "remove", failing.Point, "--yes");
+            await SaysAsync("survives 2 hosts; its journal 1");
+            await _machines.ShellAsync(1, $"nasgate file get /large | cmp - {Content}");
+        }
+        finally
+        {
+            _machines.PowerOff(2);
+        }
     }
 
     private static string? LocationOf(JsonElement node) => node.GetProperty("location").GetString();

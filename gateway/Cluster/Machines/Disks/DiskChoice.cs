@@ -26,6 +26,12 @@ internal sealed class DiskChoice(string data)
         }
     }
 
+    /// <summary>Null if that is unknown.</summary>
+    public static bool? IsMountPoint(string directory) =>
+        Inspect(directory)?.Id is { } id && id != Guid.Empty && Path.GetDirectoryName(directory) is { } parent
+            ? Inspect(parent)?.Id != id
+            : null;
+
     /// <param name="nodes">Those that the machine has.</param>
     /// <exception cref="OperationException">The directory cannot be used.</exception>
     public MachineNode Choose(string path, IReadOnlyList<MachineNode> nodes)
@@ -34,7 +40,11 @@ internal sealed class DiskChoice(string data)
 
         var disk = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
         if (nodes.FirstOrDefault(node => node.Disk == disk) is { } known)
-            throw new OperationException(ErrorCode.AlreadyExists, $"{disk} has been added already, as {known.Name}");
+        {
+            var advice = Directory.Exists(DiskLinks.TargetOf(known)) ? null
+                : $"mount a new disk at another place and add it, then run nasgate disk remove {ShellWord.Quote(disk)}";
+            throw new OperationException(ErrorCode.AlreadyExists, $"{disk} has been added already, as {known.Name}", advice);
+        }
 
         RequireOwnFileSystem(disk, nodes);
 
@@ -59,7 +69,7 @@ internal sealed class DiskChoice(string data)
             throw OperationException.Conflict($"{disk} is on the same file system as {same}", "mount the new disk there first");
 
         // A forgotten mount would put the content on the disk below, where the later mount hides it.
-        if (id != Guid.Empty && Path.GetDirectoryName(disk) is { } parent && Inspect(parent)?.Id == id)
+        if (IsMountPoint(disk) == false)
             throw OperationException.Conflict($"no disk is mounted at {disk}", "mount it first, and name its mount point");
         if (space.AvailableBytes < FreeBytesMin) throw OperationException.Conflict($"{disk} has less than {FreeBytesMin >> 20} MiB free");
 

@@ -37,8 +37,9 @@ internal sealed class DiskLinks(string data)
         catch (IOException error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
             var place = List().Select(other => other.Disk).FirstOrDefault(disk => Directory.Exists(TargetOf(node with { Disk = disk })));
+            var stranger = DiskChoice.IsMountPoint(node.Disk!) == true ? ", and another disk is in its place" : "";
             return place is null || place == node.Disk
-                ? new FailedDisk(node.Disk!, FailedDisk.Missing, "is not mounted", IsAdded: true)
+                ? new FailedDisk(node.Disk!, FailedDisk.Missing, $"is not mounted{stranger}", IsAdded: true)
                 : new FailedDisk(node.Disk!, FailedDisk.Misplaced, $"is mounted at {place}, the place of another disk", IsAdded: true);
         }
     }
