@@ -24,16 +24,26 @@ internal static class DiskAlerts
         if (alert.Advice.EndsWith(StatusAlerts.FullAdvice, StringComparison.Ordinal)) return alert;
 
         var name = alert.Subject.Split('/')[^1];
-        var other = own.Any(node => node.Name == name) ? null : view.MachineOf(name);
-        if ((other?.Nodes ?? own).FirstOrDefault(node => node.Name == name)?.Disk is not { } disk) return alert;
+        if (own.FirstOrDefault(node => node.Name == name)?.Disk is not { } disk) return RestateForOther(alert, view, name);
 
-        var fault = (other is null ? failed : view.FailedDisks.GetValueOrDefault(other.Name))?.FirstOrDefault(one => one.Path == disk);
-        if (other is not null && fault is null) return alert;
         return alert with
         {
-            Summary = $"{alert.Summary} (disk {disk}{(other is null ? "" : $" of {other.Name}")})",
-            Advice = fault is not null ? Advise(fault, other) : alert.Rule == AlertRule.Damage.Name ? alert.Advice : AdviseOnAdded(disk),
+            Summary = $"{alert.Summary} (disk {disk})",
+            Advice = failed.FirstOrDefault(one => one.Path == disk) is { } fault ? Advise(fault, null)
+                : alert.Rule == AlertRule.Damage.Name ? alert.Advice
+                : AdviseOnAdded(disk),
         };
+    }
+
+    // Without a report of its disk, the cause may be the network.
+    private static Alert RestateForOther(Alert alert, MachineView view, string node)
+    {
+        if (view.MachineOf(node) is not { } machine) return alert;
+
+        var disk = machine.Nodes.First(own => own.Name == node).Disk;
+        return view.FailedDisks.GetValueOrDefault(machine.Name)?.FirstOrDefault(one => one.Path == disk) is { } fault
+            ? alert with { Summary = $"{alert.Summary} (disk {disk} of {machine.Name})", Advice = Advise(fault, machine) }
+            : alert;
     }
 
     private static string Advise(FailedDisk disk, MachineRecord? machine) =>
