@@ -17,7 +17,14 @@ internal static class TimerThread
 
         void Run()
         {
-            while (true) wakeUp.Sleep(schedule.FireDue());
+            var reserve = PoolReserve.OfProcess();
+            while (true)
+            {
+                // If no worker was free, a timer is now in the queue of the pool.
+                var pause = schedule.FireDue();
+                var isLong = pause == Timeout.InfiniteTimeSpan || pause > PoolReserve.Patience;
+                wakeUp.Sleep(reserve.Check(Stopwatch.GetElapsedTime(began)) && isLong ? PoolReserve.Patience : pause);
+            }
         }
     }
 }

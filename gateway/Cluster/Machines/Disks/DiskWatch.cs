@@ -13,7 +13,6 @@ internal sealed class DiskWatch : IAsyncDisposable
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, WatchedDisk> _disks = new(StringComparer.Ordinal);
-    private readonly PoolReserve _reserve = new();
     private readonly string _data;
     private readonly Func<IReadOnlyList<MachineNode>> _nodes;
     private readonly TimeProvider _time;
@@ -72,7 +71,6 @@ internal sealed class DiskWatch : IAsyncDisposable
             _isDisposed = true;
             foreach (var disk in _disks.Values) disk.Dispose();
             _disks.Clear();
-            _reserve.Hold(false);
         }
     }
 
@@ -82,7 +80,6 @@ internal sealed class DiskWatch : IAsyncDisposable
         {
             Follow();
             foreach (var disk in _disks.Values) disk.Tick(IsAlone ? 0 : disk.IsAdded ? AddedTicks : 1);
-            _reserve.Hold(_disks.Values.Any(disk => disk.IsSlow));
         }
 
         Publish();

@@ -22,9 +22,6 @@ internal sealed class WatchedDisk(string path, bool isAdded, Func<FailedDisk?> p
         : _ticks >= HangTicks ? new FailedDisk(path, FailedDisk.Hanging, "hangs: a write does not end", isAdded)
         : _found;
 
-    /// <summary>A probe has lasted a whole tick.</summary>
-    public bool IsSlow => _probing is { IsCompleted: false } && _ticks > 0;
-
     /// <param name="node">Null for the disk of the data directory.</param>
     public static WatchedDisk Of(string data, MachineNode? node)
     {
