@@ -110,6 +110,9 @@ internal sealed class Sequencer
             if (pending.Cancellation.IsCancellationRequested) _answers.Cancel(pending);
             else if (full && !pending.Mutation.FreesSpace) _answers.Refuse(pending, StoreOutcome.NoSpace);
             else Execute(pending, full);
+
+            // With rows that come from a spinning disk, the whole queue can take so long that the owner would seem to hang.
+            if (_inbox.WaitingTicks > 0) break;
         }
 
         // One batch per turn, so that the inbox is read in between.

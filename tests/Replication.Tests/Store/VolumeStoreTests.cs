@@ -52,6 +52,28 @@ public sealed class VolumeStoreTests
         Assert.That(await stale, Is.EqualTo(StoreOutcome.Ok));
     }
 
+    // As when each has to fetch its rows from a spinning disk.
+    [Test]
+    public async Task A_long_queue_of_slow_mutations_is_no_stall_and_is_answered_in_parts()
+    {
+        var (time, wasStuck) = (new ManualTime(), false);
+        await using var volume = await Volume.StartAsync(time: time);
+        var (pending, applied) = (new List<Task<StoreOutcome>>(), new HashSet<ulong>());
+
+        // From within a mutation, so that the sequencer finds them all in one turn.
+        await volume.Execute(_ => pending.AddRange(Enumerable.Range(0, 64).Select(i => volume.Execute(context =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(100));
+            wasStuck |= volume.Store.IsStuck;
+            applied.Add(volume.Rows.Applied.Index);
+            context.Put([1, (byte)i], "x"u8);
+        }).AsTask())));
+
+        Assert.That(await Task.WhenAll(pending), Has.All.EqualTo(StoreOutcome.Ok));
+        Assert.That(wasStuck, Is.False);
+        Assert.That(applied, Has.Count.GreaterThan(1));
+    }
+
     [Test]
     public async Task Lost_ownership_drops_the_overlay_and_answers_everything_unavailable()
     {
