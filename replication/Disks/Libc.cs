@@ -128,6 +128,9 @@ internal static unsafe partial class Libc
     [LibraryImport("libc", EntryPoint = "munmap")]
     public static partial int Unmap(nint address, nuint bytes);
 
+    [LibraryImport("libc", EntryPoint = "memchr")]
+    public static partial byte* FindByte(byte* start, int value, nuint bytes);
+
     /// <summary>The soft limit of the process; the greatest number if there is none.</summary>
     public static long LimitOf(Resource resource)
     {

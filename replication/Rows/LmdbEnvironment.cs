@@ -22,6 +22,7 @@ internal sealed class LmdbEnvironment : IDisposable
     private readonly nint _handle;
     private readonly LmdbSpace _space;
     private readonly uint[] _tables = new uint[1 + RunTablesCount];
+    private readonly long _cacheableBytes;
     private long _mapBytes;
     private FileMap? _readMap;
     private LmdbVersion _version = null!;
@@ -34,7 +35,7 @@ internal sealed class LmdbEnvironment : IDisposable
     /// <exception cref="LmdbException">The file is not an LMDB file, or cannot be used for another reason.</exception>
     public LmdbEnvironment(string directory, LmdbOptions options, LmdbDamage damage)
     {
-        Damage = damage;
+        (Damage, _cacheableBytes) = (damage, options.CacheableBytes);
         _space = new LmdbSpace(Path.Join(directory, LmdbDirectory.FileName));
         try
         {
@@ -196,10 +197,11 @@ internal sealed class LmdbEnvironment : IDisposable
     {
         if (_readMap is null || _readMap.Bytes < head.UsedBytes)
         {
-            (var smaller, _readMap) = (_readMap, new FileMap(_space.File, 4 * head.UsedBytes, readsAhead: false));
+            (var smaller, _readMap) = (_readMap, new FileMap(_space.File, 4 * head.UsedBytes));
             smaller?.Release();
         }
 
+        if (head.UsedBytes > _cacheableBytes) _readMap.StopReadAhead();
         var (former, next) = (_version, new LmdbVersion(_handle, _readMap, head, Damage));
         lock (_gate) _version = next;
         _isPublished = true;

@@ -17,6 +17,12 @@ public sealed record LmdbOptions
     /// <summary>The changes in them, which a start replays after a crash.</summary>
     public long ReplayedBytes { get; init; } = 64 << 20;
 
+    /// <summary>
+    /// A file up to this size is read ahead, which saves a spinning disk most seeks. In a larger one, those pages would push others that
+    /// are needed out of the page cache.
+    /// </summary>
+    public long CacheableBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4;
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Identifies the running kernel. Only under the same one are the rows whole that an earlier version left open.</summary>

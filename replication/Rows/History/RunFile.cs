@@ -27,7 +27,7 @@ internal sealed class RunFile
 
         // A head that ends before the file is that of an earlier transaction, which lacks the last values.
         if (LmdbHead.Read(file) is not { } head || head.UsedBytes < Bytes) throw Lmdb.Failure(Lmdb.Corrupted, "the head of a run");
-        _map = new FileMap(file, Bytes, readsAhead: true);
+        _map = new FileMap(file, Bytes);
         try
         {
             _oldValues = new LmdbPages(_map, head, Bytes, OldValueKey.BytesMax, damage).Main;

@@ -57,6 +57,7 @@ internal sealed unsafe class LmdbPages
     {
         Require(number < (ulong)_free.Length && !_free[(int)number], "a reference leads to a page that is not in use");
         var page = _start + (long)number * PageBytes;
+        FileMap.Load(page, PageBytes);
         Require(*(ulong*)page == number && *(ushort*)(page + 10) == kind, "a page is not the expected one");
         return page;
     }
@@ -67,6 +68,7 @@ internal sealed unsafe class LmdbPages
         long count = *(uint*)(page + 12);
         var fits = (long)number + count <= _free.Length && bytes <= Math.Min(count * PageBytes - LmdbPage.HeadBytes, int.MaxValue);
         Require(fits, "a value is longer than its pages");
+        FileMap.Load(page + PageBytes, LmdbPage.HeadBytes + (long)bytes - PageBytes);
         return new ReadOnlySpan<byte>(page + LmdbPage.HeadBytes, (int)bytes);
     }
 

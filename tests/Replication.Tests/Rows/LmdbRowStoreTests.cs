@@ -29,6 +29,22 @@ public sealed class LmdbRowStoreTests(int bufferRows) : RowStoreConformance
     }
 
     [Test]
+    public async Task The_kernel_reads_ahead_until_the_file_outgrows_the_memory()
+    {
+        var directory = NewDirectory();
+        using var rows = LmdbRowStore.Open(directory, Options with { CacheableBytes = 1 << 20 });
+        Assert.That(ReadsAhead());
+
+        Fill(rows, 1200);
+        await rows.FlushAsync();
+        Assert.That(ReadsAhead(), Is.False);
+
+        // "rr" marks a map for random reads: proc_pid_smaps(5).
+        bool ReadsAhead() => File.ReadAllText("/proc/self/smaps").Split(Path.Join(directory, "data.mdb")).Skip(1)
+            .Any(map => !map.Split("VmFlags:")[1].Split('\n')[0].Contains(" rr", StringComparison.Ordinal));
+    }
+
+    [Test]
     public void A_prepared_batch_counts_only_when_it_is_staged()
     {
         Apply(7, ("a", "1"));

@@ -5,13 +5,20 @@ namespace Gateway.Replication.Tests.Rows;
 /// <summary>A file system of its own in an image, mounted until it is disposed.</summary>
 internal sealed class SmallFileSystem : IDisposable
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("small-").FullName;
+    private readonly string _root;
 
     /// <param name="type">For <c>mkfs</c> and <c>mount</c>.</param>
     /// <param name="mebibytes">Of the image.</param>
     /// <param name="options">For <c>mkfs</c>.</param>
     public SmallFileSystem(string type, int mebibytes, params string[] options)
+        : this(null, type, mebibytes, options)
     {
+    }
+
+    /// <param name="host">Has the image. Null for the directory of temporary files.</param>
+    public SmallFileSystem(SmallFileSystem? host, string type, int mebibytes, params string[] options)
+    {
+        _root = host is null ? Directory.CreateTempSubdirectory("small-").FullName : System.IO.Path.Join(host.Path, "small");
         Directory.CreateDirectory(Path);
         if (type == "tmpfs")
         {
