@@ -65,6 +65,7 @@ internal sealed class SliceCompaction(
         if (_chosen is null) Choose();
         if (_chosen is not { } chosen) return 0;
 
+        using var window = new MediumWindow();
         long moved = 0;
         var mayGoOn = true;
         for (; mayGoOn && moved < bytesMax && _nextRecord < _records.Count; _nextRecord++)
@@ -73,7 +74,7 @@ internal sealed class SliceCompaction(
             var place = length == 0 ? default : catalog.Find(id);
             if (place.State != SliceState.Live || place.Segment != chosen.Sequence || place.Offset != offset) continue;
 
-            mayGoOn = TryCopy(id, place);
+            mayGoOn = TryCopy(id, place, window);
             if (mayGoOn) moved += SliceRecord.BytesOf(length);
         }
 
@@ -86,9 +87,9 @@ internal sealed class SliceCompaction(
     }
 
     // A copy that turns out damaged stays where it is, and its segment with it, until the repair is durable.
-    private bool TryCopy(SliceId id, SlicePlace from)
+    private bool TryCopy(SliceId id, SlicePlace from, MediumWindow window)
     {
-        if (reader.Verify(id, out var slice, out var volume, _buffer).Outcome != SliceOutcome.Ok
+        if (reader.Verify(id, out var slice, out var volume, _buffer, window).Outcome != SliceOutcome.Ok
             || writer.Place(volume, slice, _buffer.AsSpan(0, from.Length), [], mayUseReserve: true, out var to) != SliceOutcome.Ok)
         {
             return false;

@@ -72,7 +72,8 @@ internal sealed class SliceReader(SliceCatalog catalog)
     }
 
     /// <summary>Reads the whole copy from the medium.</summary>
-    public StoredSlice Verify(SliceId id, out SliceRef stored, out Guid volume, Span<byte> buffer)
+    /// <param name="window">For a caller that follows the order on the disk.</param>
+    public StoredSlice Verify(SliceId id, out SliceRef stored, out Guid volume, Span<byte> buffer, MediumWindow? window = null)
     {
         stored = default;
         volume = default;
@@ -82,13 +83,15 @@ internal sealed class SliceReader(SliceCatalog catalog)
         {
             Span<byte> header = stackalloc byte[place.HeaderBytes];
             var data = buffer[..place.Length];
-            var got = segment.File.ReadMedium(place.Offset, header);
-            var gotData = segment.File.ReadMedium(place.DataOffset, data);
-            var isIntact = got == header.Length && gotData == data.Length
-                && TryReadHeader(header, segment, place, id, out var record) && Matches(header, record, data, 0)
-                && (stored = record.Slice) != default && (volume = record.Volume) == record.Volume;
+            var record = default(SliceRecord);
+            var isIntact = window?.TryRead(segment, place, header, data) == true && IsIntact(header, data)
+                || TryReadMedium(segment, place, header, data) && IsIntact(header, data);
+            if (isIntact) (stored, volume) = (record.Slice, record.Volume);
             return new StoredSlice(
                 isIntact ? SliceOutcome.Ok : NoteDamage(id, place), place.Length, Crc32C.Compute(data));
+
+            bool IsIntact(ReadOnlySpan<byte> head, ReadOnlySpan<byte> content) =>
+                TryReadHeader(head, segment, place, id, out record) && Matches(head, record, content, 0);
         }
         catch (DiskException failure)
         {
@@ -147,6 +150,9 @@ internal sealed class SliceReader(SliceCatalog catalog)
         if (!blockCrcs.IsEmpty) SliceRecord.BlockCrcs(header, record.Count).CopyTo(blockCrcs);
         return true;
     }
+
+    private static bool TryReadMedium(SliceSegment segment, SlicePlace place, Span<byte> header, Span<byte> data) =>
+        segment.File.ReadMedium(place.Offset, header) == header.Length && segment.File.ReadMedium(place.DataOffset, data) == data.Length;
 
     private static bool TryReadHeader(
         ReadOnlySpan<byte> header, SliceSegment segment, SlicePlace place, SliceId id, out SliceRecord record) =>

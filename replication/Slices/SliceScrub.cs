@@ -16,6 +16,7 @@ internal sealed class SliceScrub(SliceCatalog catalog, SliceReader reader)
     public SliceId Run(SliceId from, long bytesMax, int damagedMax, List<SliceId> damaged, out long bytesRead)
     {
         bytesRead = 0;
+        using var window = new MediumWindow();
         var at = Position.Read(from) ?? new Position(catalog.LastSequence, 0, 0);
         for (; catalog.TryUseFirst(at.Segment, at.LastSegment) is { } segment; at = at with { Segment = at.Segment + 1, Offset = 0 })
         {
@@ -29,7 +30,7 @@ internal sealed class SliceScrub(SliceCatalog catalog, SliceReader reader)
                 if (record.Offset < at.Offset || !IsCurrent(segment, record)) continue;
 
                 at = at with { Offset = record.Offset };
-                if (bytesRead >= bytesMax || damaged.Count >= damagedMax || !TryCheck(record.Id, damaged)) return at.ToId();
+                if (bytesRead >= bytesMax || damaged.Count >= damagedMax || !TryCheck(record.Id, window, damaged)) return at.ToId();
                 bytesRead += SliceRecord.BytesOf(record.Length);
             }
         }
@@ -42,10 +43,10 @@ internal sealed class SliceScrub(SliceCatalog catalog, SliceReader reader)
         catalog.Find(record.Id) is { State: SliceState.Live or SliceState.Damaged } place
         && (place.Segment, place.Offset) == (segment.Sequence, record.Offset);
 
-    private bool TryCheck(SliceId id, List<SliceId> damaged)
+    private bool TryCheck(SliceId id, MediumWindow window, List<SliceId> damaged)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(SliceLimits.BytesMax);
-        var outcome = reader.Verify(id, out _, out _, buffer).Outcome;
+        var outcome = reader.Verify(id, out _, out _, buffer, window).Outcome;
         ArrayPool<byte>.Shared.Return(buffer);
         if (outcome == SliceOutcome.Damaged) damaged.Add(id);
         return outcome != SliceOutcome.Failed;

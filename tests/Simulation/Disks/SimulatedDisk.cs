@@ -53,6 +53,9 @@ public sealed class SimulatedDisk : IDisk
     /// <summary>Called before each operation that changes the disk; a test may copy the disk or throw there.</summary>
     public Action<SimulatedDisk>? BeforeChange { get; set; }
 
+    /// <summary>Gets the offset and the length of each read, and may fail it.</summary>
+    public Action<long, int>? BeforeRead { get; set; }
+
     /// <summary>Successful flushes so far.</summary>
     public int Syncs { get; private set; }
 
@@ -198,8 +201,9 @@ public sealed class SimulatedDisk : IDisk
         return disk;
     }
 
-    internal void CountRead(int bytes)
+    internal void NoteRead(long offset, int bytes)
     {
+        BeforeRead?.Invoke(offset, bytes);
         Reads++;
         BytesRead += bytes;
     }

@@ -20,14 +20,14 @@ internal sealed class SimulatedHandle(SimulatedDisk disk, SimulatedFile file) : 
     public int Read(long offset, Span<byte> destination)
     {
         Check();
-        disk.CountRead(destination.Length);
+        disk.NoteRead(offset, destination.Length);
         return file.Read(offset, destination);
     }
 
     public int ReadMedium(long offset, Span<byte> destination)
     {
         Check();
-        disk.CountRead(destination.Length);
+        disk.NoteRead(offset, destination.Length);
         return file.ReadMedium(offset, destination);
     }
 

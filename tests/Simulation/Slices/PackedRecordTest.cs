@@ -1,3 +1,4 @@
+using Gateway.Replication.Disks;
 using Gateway.Replication.Slices;
 using Gateway.Simulation.Disks;
 
@@ -72,6 +73,48 @@ public sealed class PackedRecordTest
         store = new SteppedStore(disk);
         Assert.That(store.Catalog.Segments, Has.Count.AtMost(8));
         Assert.That(kept.Select(store.Reads), Is.All.EqualTo(SliceOutcome.Ok));
+    }
+
+    [Test]
+    public void Scrub_and_compaction_read_neighbours_together()
+    {
+        var disk = new SimulatedDisk(5);
+        var (store, slices) = (new SteppedStore(disk, Large), Sized(1000, 4000).Take(2048).ToArray());
+        foreach (var group in slices.Chunk(32)) store.Write(group);
+        var (kept, before) = (slices.Where((_, at) => at % 4 == 0).ToArray(), disk.Reads);
+
+        store.Scrub(default, long.MaxValue, []);
+        Assert.That(disk.Reads - before, Is.LessThan(slices.Length / 20));
+
+        store.Discard(slices.Except(kept).Select(slice => (int)slice));
+        before = disk.Reads;
+        store.Compact();
+        Assert.That(disk.Reads - before, Is.InRange(1, kept.Length / 5));
+        Assert.That(kept.Select(store.Reads), Is.All.EqualTo(SliceOutcome.Ok));
+    }
+
+    [Test]
+    public void Scrub_blames_only_the_slice_that_is_damaged([Values] bool isUnreadable, [Values(0, 50, 99)] int victim)
+    {
+        var disk = new SimulatedDisk(6);
+        var (store, slices) = (new SteppedStore(disk, Large), Sized(1000, 4000).Take(100).ToArray());
+        store.Write(slices);
+        var (id, damaged, failures) = (SteppedStore.Id(slices[victim]), new List<SliceId>(), 0);
+        var bad = store.Catalog.Find(id).DataOffset + 500;
+        if (isUnreadable) disk.BeforeRead = FailAtBadByte;
+        else disk.Rot(SliceFormat.SegmentName(1), bad);
+
+        store.Scrub(default, long.MaxValue, damaged);
+
+        Assert.That(damaged, Is.EqualTo([id]));
+        Assert.That(failures, Is.AtMost(3), "A drive may take seconds for each.");
+
+        void FailAtBadByte(long offset, int bytes)
+        {
+            if (bad < offset || bad >= offset + bytes) return;
+            failures++;
+            throw new DiskException(DiskFault.Failed, "bad sector");
+        }
     }
 
     private static IEnumerable<ulong> Sized(int least, int most) =>
