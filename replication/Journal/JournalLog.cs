@@ -134,7 +134,7 @@ public sealed partial class JournalLog : IJournalLog
     /// is full.
     /// </summary>
     /// <exception cref="DiskException">The disk failed: the process must end.</exception>
-    public bool PrepareSpare(Predicate<double>? pause = null) => _supply.Prepare(pause);
+    public bool PrepareSpare(Predicate<double>? pause = null, Func<double>? dueShare = null) => _supply.Prepare(pause, dueShare);
 
     /// <inheritdoc cref="SegmentSupply.FillAhead"/>
     /// <exception cref="DiskException">The disk failed: the process must end.</exception>

@@ -5,9 +5,13 @@ namespace Gateway.Replication.Journal;
 /// <summary>Writes the zeros and the header that make a file an empty segment.</summary>
 /// <param name="isAwaited">True while the journal waits for this very segment.</param>
 /// <param name="pause">Leaves the disk to others between two parts. It gets the share that is done.</param>
-internal sealed class SegmentFill(Func<bool> isAwaited, Action<double> pause)
+/// <param name="dueShare">The share that should be done by now.</param>
+internal sealed class SegmentFill(Func<bool> isAwaited, Action<double> pause, Func<double> dueShare)
 {
     public const int PartBytes = 256 << 10;
+
+    /// <summary>A spinning disk writes so many in the time of two seeks.</summary>
+    private const int PartsPerFlushMax = 16;
 
     private static readonly byte[] Zeros = new byte[PartBytes];
 
@@ -24,12 +28,13 @@ internal sealed class SegmentFill(Func<bool> isAwaited, Action<double> pause)
         }
     }
 
-    /// <summary>Writes and flushes the next part of zeros. Returns where it ends.</summary>
-    public static long ClearPart(IDiskFile file, long from, long bytes)
+    /// <summary>Writes and flushes at most so many parts of zeros. Returns where they end.</summary>
+    public static long ClearParts(IDiskFile file, long from, long to, int parts)
     {
-        var end = WritePart(file, from, bytes);
+        var at = from;
+        for (var part = 0; part < parts && at < to; part++) at = WritePart(file, at, to);
         file.Sync();
-        return end;
+        return at;
     }
 
     /// <param name="cleared">Up to here the file has zeros already, and they are flushed.</param>
@@ -98,13 +103,12 @@ internal sealed class SegmentFill(Func<bool> isAwaited, Action<double> pause)
         var at = from;
         while (at < to && !isAwaited())
         {
-            at = ClearPart(file, at, to);
+            // With a flush for each part, a spinning disk falls behind the journal. So each flush makes up for a quarter of the lag.
+            var lateParts = (dueShare() * to - at) / PartBytes;
+            at = ClearParts(file, at, to, (int)Math.Clamp(lateParts / 4, 1, PartsPerFlushMax));
             pause((double)at / to);
         }
 
-        if (at >= to) return;
-
-        while (at < to) at = WritePart(file, at, to);
-        file.Sync();
+        if (at < to) ClearParts(file, at, to, int.MaxValue);
     }
 }

@@ -44,6 +44,7 @@ internal sealed class SegmentSupply : IDisposable
     /// <summary>The segment before <see cref="_nextSequence"/> is complete, but could not be opened.</summary>
     private bool _hasUnopened;
     private Predicate<double>? _pause;
+    private Func<double>? _dueShare;
     private volatile bool _isAwaited;
 
     /// <param name="found">A segment found at recovery that nothing was acknowledged in; what a crash left there is overwritten.</param>
@@ -51,7 +52,7 @@ internal sealed class SegmentSupply : IDisposable
     {
         _disk = disk;
         _options = options;
-        _fill = new SegmentFill(() => _isAwaited, Pause);
+        _fill = new SegmentFill(() => _isAwaited, Pause, () => _dueShare?.Invoke() ?? 0);
         _partial = JournalFormat.SpareName(options.Name);
         _nextSequence = nextSequence;
         _found = found;
@@ -84,13 +85,14 @@ internal sealed class SegmentSupply : IDisposable
     /// Leaves the disk to others for a while. Called between the parts of a new segment, until a writer waits for it. It gets the share
     /// that is done, and returns true to be called again. That is ignored on a disk with little space.
     /// </param>
+    /// <param name="dueShare">The share that should be done by now. The further it is ahead, the more parts share a flush.</param>
     /// <exception cref="DiskException">After <see cref="DiskFault.TooManyFiles"/> the call may be repeated.</exception>
-    public bool Prepare(Predicate<double>? pause = null)
+    public bool Prepare(Predicate<double>? pause = null, Func<double>? dueShare = null)
     {
         _isAwaited |= pause is null;
         lock (_gate)
         {
-            _pause = pause;
+            (_pause, _dueShare) = (pause, dueShare);
             var hasSpare = PrepareLocked();
             _isAwaited = false;
             return hasSpare;
@@ -112,7 +114,7 @@ internal sealed class SegmentSupply : IDisposable
             {
                 using var file = OpenPartial();
                 if (_aheadBytes == 0) file.Allocate(NextBytes);
-                Volatile.Write(ref _aheadBytes, SegmentFill.ClearPart(file, _aheadBytes, NextBytes));
+                Volatile.Write(ref _aheadBytes, SegmentFill.ClearParts(file, _aheadBytes, NextBytes, parts: 1));
                 return true;
             }
             catch (DiskException e) when (e.Fault == DiskFault.Full)

@@ -24,9 +24,9 @@ internal sealed class FillPace(ManualResetEvent stopping, TimeProvider time)
     private TimeSpan Quiet => time.GetElapsedTime(Volatile.Read(ref _flushedAt));
 
     /// <param name="filled">The share of the new segment that is filled.</param>
-    /// <param name="used">The share of the present segment that is used. Under load the filling runs from 1/4 to 3/4 of that.</param>
+    /// <param name="used">The share of the present segment that is used.</param>
     /// <param name="quiet">The time since the last flush.</param>
-    public static bool MayWait(double filled, double used, TimeSpan quiet) => quiet < IdleAfter && filled > 2 * (used - 0.25);
+    public static bool MayWait(double filled, double used, TimeSpan quiet) => quiet < IdleAfter && filled > DueShare(used);
 
     public void NoteFlush(JournalLog journal)
     {
@@ -38,7 +38,7 @@ internal sealed class FillPace(ManualResetEvent stopping, TimeProvider time)
     public bool PrepareSpare(JournalLog journal)
     {
         _partBegan = time.GetTimestamp();
-        return journal.PrepareSpare(Pause);
+        return journal.PrepareSpare(Pause, () => DueShare(Volatile.Read(ref _used)));
     }
 
     /// <summary>Fills the segment after the spare one while the journal is idle. True when the rest waits for another pause.</summary>
@@ -61,6 +61,9 @@ internal sealed class FillPace(ManualResetEvent stopping, TimeProvider time)
         var mayHaveMore = true;
         while (mayHaveMore && Quiet >= SurplusAfter) mayHaveMore = journal.DropSurplus();
     }
+
+    // Under load, the filling runs while the second and third quarter of the present segment are used.
+    private static double DueShare(double used) => 2 * (used - 0.25);
 
     private bool Pause(double filled)
     {
