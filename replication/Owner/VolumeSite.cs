@@ -72,7 +72,18 @@ internal sealed class VolumeSite : IAsyncDisposable
         }
 
         if (Peers.Count == 0) Peers = new VolumePeers(Record);
-        await FollowMembersAsync(cancellation);
+        try
+        {
+            await FollowMembersAsync(cancellation);
+        }
+        catch (VolumeLostException)
+        {
+            // The member may have left while the rows were opened, as the spare nodes of the first machine do when others join.
+            var generation = Record.ConfigGeneration;
+            await ControlRecord.LoadAsync(cancellation);
+            if (Record.ConfigGeneration == generation) throw;
+            await OpenAsync(cancellation);
+        }
     }
 
     /// <summary>
