@@ -15,9 +15,11 @@ internal static class DiskAdvice
         var risk = leaving.Port is null && left.Count < 3
             ? $" With {CountText.Format(left.Count, "disk")} left, the loss of one can lose files."
             : "";
-        return leaving.Kind != "ssd" && left is [_, ..] && left.TrueForAll(one => one.Kind == "ssd")
-            ? $"{risk} Until another spinning disk is added, large files go to the SSD of this machine, which may limit the volume."
-            : risk;
+        if (leaving.Kind == "ssd" || left.Count == 0 || left.Exists(one => one.Kind != "ssd")) return risk;
+
+        // The kind of a failed disk cannot be read.
+        var condition = leaving.Kind is null ? "If it is a spinning disk: until another" : "Until another spinning disk";
+        return $"{risk} {condition} is added, large files go to the SSD of this machine, which may limit the volume.";
     }
 
     /// <param name="disks">Those that work, with the new one.</param>

@@ -40,7 +40,7 @@ internal static class DiskAlerts
     {
         if (view.MachineOf(node) is not { } machine) return alert;
 
-        var disk = machine.Nodes.First(own => own.Name == node).Disk;
+        var disk = machine.DiskOf(node);
         return view.FailedDisks.GetValueOrDefault(machine.Name)?.FirstOrDefault(one => one.Path == disk) is { } fault
             ? alert with { Summary = $"{alert.Summary} (disk {disk} of {machine.Name})", Advice = Advise(fault, machine) }
             : alert;

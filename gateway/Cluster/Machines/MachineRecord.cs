@@ -49,6 +49,9 @@ internal sealed record MachineRecord
     public IReadOnlyList<MachineNode> FirstNodes => [.. Nodes.Where(node => node.Disk is null)];
 
     public IPEndPoint EndPoint(int port) => new(IPAddress.Parse(Address), port);
+
+    /// <inheritdoc cref="MachineNode.Disk"/>
+    public string? DiskOf(string node) => Nodes.First(own => own.Name == node).Disk;
 }
 
 /// <param name="Name">Its id in the cluster.</param>

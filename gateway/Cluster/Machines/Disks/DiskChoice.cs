@@ -42,7 +42,7 @@ internal sealed class DiskChoice(string data)
         if (nodes.FirstOrDefault(node => node.Disk == disk) is { } known)
         {
             var advice = Directory.Exists(DiskLinks.TargetOf(known)) ? null
-                : $"mount a new disk at another place and add it, then run nasgate disk remove {ShellWord.Quote(disk)}";
+                : $"mount it. If it has failed, add another at a new mount point, and run nasgate disk remove {ShellWord.Quote(disk)}";
             throw new OperationException(ErrorCode.AlreadyExists, $"{disk} has been added already, as {known.Name}", advice);
         }
 

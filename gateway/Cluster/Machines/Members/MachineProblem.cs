@@ -5,7 +5,7 @@ internal static class MachineProblem
 {
     /// <summary>Such as "disk /mnt/d2 of c", or "data disk of c".</summary>
     public static string DiskOf(MachineView view, string node) => view.MachineOf(node) is not { } machine ? $"disk of node {node}"
-        : machine.Nodes.First(own => own.Name == node).Disk is { } disk ? $"disk {disk} of {machine.Name}"
+        : machine.DiskOf(node) is { } disk ? $"disk {disk} of {machine.Name}"
         : $"data disk of {machine.Name}";
 
     /// <summary>A sentence; null if nothing is known.</summary>

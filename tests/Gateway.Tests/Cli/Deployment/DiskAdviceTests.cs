@@ -15,6 +15,11 @@ public sealed class DiskAdviceTests
     public void The_removal_of_the_last_spinning_disk_is_explained(string kinds, bool isExplained) => Assert.That(
         DiskAdvice.DescribeRemoval(DisksOf(kinds), DisksOf(kinds)[^1]), isExplained ? Does.Contain("large files go to the SSD") : Is.Empty);
 
+    [TestCase("ssd hdd", " Until another")]
+    [TestCase("ssd failed", " If it is a spinning disk")]
+    public void A_disk_of_unknown_kind_is_not_said_to_spin(string kinds, string beginning) =>
+        Assert.That(DiskAdvice.DescribeRemoval(DisksOf(kinds), DisksOf(kinds)[^1]), Does.StartWith(beginning));
+
     [TestCase("ssd hdd", ExpectedResult = "Small files go to /0 (SSD), and large files to /1 (spinning).")]
     [TestCase("hdd ssd", ExpectedResult = "The SSD is larger than the spinning disk. If a kind is wrong: disk set /1 --kind KIND")]
     [TestCase("unknown hdd", ExpectedResult = "The kind of /0 is unknown. To set it: disk set /0 --kind KIND")]
