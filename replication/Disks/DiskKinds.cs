@@ -60,6 +60,7 @@ public static class DiskKinds
     internal static bool? IsSolid(string mounts, string path, string sysfs) =>
         BlockDevices.AreAll(BlockDevices.Of(mounts, path, sysfs), IsSolid);
 
+    // File.Exists would save the exception, but it is also false on a disk that fails.
     private static DiskKind? ReadOverride(string directory)
     {
         try
