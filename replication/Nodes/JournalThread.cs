@@ -68,7 +68,7 @@ internal sealed class JournalThread
     /// <summary>Queues the work. A renewal is answered by the calling thread instead (quorum-protocol.md §5.4).</summary>
     public bool TryPost(in JournalWork work)
     {
-        if (work.Request is not RenewRequest renewal) return _queue.TryPost(work);
+        if (work.Request is not RenewRequest renewal) return _queue.TryPost(work with { ArrivedAt = Now() });
         if (_hasEnded || _core.Renew(renewal, Now()) is not { } reply) return false;
 
         work.Replies!.Reply(work.RequestId, reply);
@@ -124,7 +124,7 @@ internal sealed class JournalThread
         }
 
         RefreshSpace();
-        _replies.Add((_core.Step(work.Request!, Now()), work.RequestId, work.Replies!));
+        _replies.Add((_core.Step(work.Request!, Now(), work.ArrivedAt), work.RequestId, work.Replies!));
     }
 
     private void RunBatch()

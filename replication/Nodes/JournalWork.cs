@@ -10,4 +10,8 @@ namespace Gateway.Replication.Nodes;
 /// <param name="Replies">Where the reply goes.</param>
 /// <param name="Inspect">Looks at the log; what it returns runs after the flush, when damage it found is on record.</param>
 internal readonly record struct JournalWork(
-    NodeRequest? Request, ulong RequestId, IJournalReplies? Replies, Func<JournalLog, Action>? Inspect);
+    NodeRequest? Request, ulong RequestId, IJournalReplies? Replies, Func<JournalLog, Action>? Inspect)
+{
+    /// <summary>When the request was queued, by the clock of <see cref="NodeCore"/>.</summary>
+    public long? ArrivedAt { get; init; }
+}

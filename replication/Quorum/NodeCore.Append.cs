@@ -4,10 +4,11 @@ namespace Gateway.Replication.Quorum;
 
 public sealed partial class NodeCore
 {
-    private NodeReply Append(AppendRequest request, long now)
+    private NodeReply Append(AppendRequest request, long arrivedAt)
     {
-        // Every append renews the owner lease, even if it cannot be stored, because the node has promised no other owner.
-        _lease.Grant(request.Header.Epoch, request.LeaseCutMilliseconds, now);
+        // Every append renews the owner lease, even if it cannot be stored, because the node has promised no other owner. The owner counts
+        // from the moment of sending, so the wait behind a slow flush need not delay a takeover.
+        _lease.Grant(request.Header.Epoch, request.LeaseCutMilliseconds, arrivedAt);
 
         if (request.EchoNonce > _state!.Nonce) NoticeRollback(request.EchoNonce);
 

@@ -80,9 +80,10 @@ public sealed partial class NodeCore
     private ulong KnownCommitted => Math.Max(_commitHint, _options.CommittedBefore);
 
     /// <summary>Runs one request. The reply must not be sent before <see cref="Flush"/> has returned.</summary>
-    public NodeReply Step(NodeRequest request, long now)
+    /// <param name="arrivedAt">When it entered the node's queue; null for now.</param>
+    public NodeReply Step(NodeRequest request, long now, long? arrivedAt = null)
     {
-        var reply = HasDiverged ? Plain(request, NodeStatus.Refused) : Answer(request, now);
+        var reply = HasDiverged ? Plain(request, NodeStatus.Refused) : Answer(request, now, arrivedAt ?? now);
         _unsealed.Add(reply);
         return reply;
     }
@@ -133,7 +134,7 @@ public sealed partial class NodeCore
         SaveState();
     }
 
-    private NodeReply Answer(NodeRequest request, long now)
+    private NodeReply Answer(NodeRequest request, long now, long arrivedAt)
     {
         var header = request.Header;
         if (header.Incarnation != _store.Incarnation) return Plain(request, NodeStatus.OtherIncarnation);
@@ -150,7 +151,7 @@ public sealed partial class NodeCore
         if (header.Epoch > _state.PromisedEpoch || header.ConfigGeneration > _state.ConfigGeneration) Promise(header);
         return request switch
         {
-            AppendRequest append => Append(append, now),
+            AppendRequest append => Append(append, arrivedAt),
             NewEpochRequest => Testify(request, now),
             FetchRequest fetch => Fetch(fetch),
             TrimRequest trim => Trim(trim),

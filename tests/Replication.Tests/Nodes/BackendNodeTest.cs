@@ -5,6 +5,7 @@ using Gateway.Replication.Links;
 using Gateway.Replication.Nodes;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
+using Gateway.Replication.Tests.Store;
 using Gateway.Replication.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -65,6 +66,28 @@ public sealed class BackendNodeTest
         _node = Open(ownersEnded: ownersEnded);
         var testimony = (NewEpochReply)await AskAsync(new NewEpochRequest { Header = Header(2) });
         Assert.That(testimony.ReleasedEpoch, Is.EqualTo(released));
+    }
+
+    [Test]
+    public async Task The_wait_of_an_append_in_the_queue_does_not_lengthen_its_lease()
+    {
+        var (time, entries, wait) = (new ManualTime(), Entries(2), TimeSpan.FromSeconds(1));
+        _node.Dispose();
+        _node = Open(time: time);
+        await AdmitAsync();
+        Task<NodeReply>? queued = null;
+        _replies.BeforeNext = () =>
+        {
+            time.Advance(wait / 4);
+            queued = AskAsync(Append(entries, 1, 1));
+            time.Advance(wait);
+        };
+
+        await AskAsync(Append(entries, 0, 1));
+        await queued!;
+
+        var testimony = (NewEpochReply)await AskAsync(new NewEpochRequest { Header = Header(2) });
+        Assert.That(testimony.LeaseAgeNanoseconds, Is.EqualTo(wait.TotalNanoseconds));
     }
 
     [Test]
@@ -199,7 +222,7 @@ public sealed class BackendNodeTest
         return entries;
     }
 
-    private BackendNode Open(string node = "n1", Guid? cluster = null, bool ownersEnded = false) => BackendNode.Open(
+    private BackendNode Open(string node = "n1", Guid? cluster = null, bool ownersEnded = false, TimeProvider? time = null) => BackendNode.Open(
         new BackendNodeOptions
         {
             Node = node,
@@ -210,7 +233,7 @@ public sealed class BackendNodeTest
             OwnersEnded = ownersEnded,
             Failed = _failures.Enqueue,
         },
-        TimeProvider.System, NullLogger<BackendNode>.Instance);
+        time ?? TimeProvider.System, NullLogger<BackendNode>.Instance);
 
     private void Restart()
     {
@@ -263,6 +286,9 @@ public sealed class BackendNodeTest
         private readonly ConcurrentDictionary<ulong, TaskCompletionSource<NodeReply>> _waiting = new();
         private ulong _last;
 
+        /// <summary>Runs once on the journal thread, which is busy meanwhile as with a slow flush.</summary>
+        public Action? BeforeNext { get; set; }
+
         public Task<NodeReply> AskAsync(INodeRequests node, NodeRequest request)
         {
             var id = ++_last;
@@ -271,6 +297,11 @@ public sealed class BackendNodeTest
             return waiting.Task.WaitAsync(TimeSpan.FromSeconds(60));
         }
 
-        public void Reply(ulong requestId, NodeReply reply) => _waiting[requestId].SetResult(reply);
+        public void Reply(ulong requestId, NodeReply reply)
+        {
+            (var before, BeforeNext) = (BeforeNext, null);
+            before?.Invoke();
+            _waiting[requestId].SetResult(reply);
+        }
     }
 }

@@ -11,7 +11,7 @@ internal sealed class SimulatedNode
     private readonly SimulatedCluster _cluster;
     private readonly NodeStorage _storage;
     private readonly int _driftPermille;
-    private readonly Queue<(NodeRequest Request, SimulatedOwner From, int Slot)> _queue = new();
+    private readonly Queue<(NodeRequest Request, SimulatedOwner From, int Slot, long ArrivedAt)> _queue = new();
     private readonly List<(NodeReply Reply, SimulatedOwner To, int Slot)> _replies = [];
     private readonly Queue<(TailRequest Request, Action<NodeReply> Answer)> _tails = new();
     private readonly GrantedRenewals _renewals;
@@ -78,7 +78,7 @@ internal sealed class SimulatedNode
 
         if (!KnowsShortLeases && request is AppendRequest { LeaseCutMilliseconds: not 0 })
             request = AsEarlierVersionReads(request);
-        _queue.Enqueue((request, from, slot));
+        _queue.Enqueue((request, from, slot, Clock));
         Pump();
     }
 
@@ -233,7 +233,7 @@ internal sealed class SimulatedNode
         while (_queue.TryDequeue(out var item))
         {
             NodeReply? reply = null;
-            _cluster.Guard(() => reply = Core!.Step(item.Request, Clock));
+            _cluster.Guard(() => reply = Core!.Step(item.Request, Clock, item.ArrivedAt));
             if (reply is null) return;
 
             if (item.Request is AppendRequest append)
