@@ -142,27 +142,18 @@ public sealed class SmallDiskTests
     /// <summary>Returns how many blocks of the file are durable.</summary>
     private int Write(string name, int blocks)
     {
-        var created = Ask(() => Share.Create(Share.Root, name).Status);
+        var created = Jukebox.Repeat(() => Share.Create(Share.Root, name).Status);
         if (created == Nfs3Status.NoSpace) return 0;
         Assert.That(created, Is.EqualTo(Nfs3Status.Ok));
         var handle = Share.Lookup(Share.Root, name).Handle;
         var at = 0;
         for (; at < blocks; at++)
         {
-            var status = Ask(() => Share.Write(handle, (ulong)(at * BlockBytes), _block, Nfs3Stability.Unstable).Status);
+            var status = Jukebox.Repeat(() => Share.Write(handle, (ulong)(at * BlockBytes), _block, Nfs3Stability.Unstable).Status);
             if (status == Nfs3Status.NoSpace) break;
             Assert.That(status, Is.EqualTo(Nfs3Status.Ok));
         }
 
-        return Ask(() => Share.Commit(handle).Status) == Nfs3Status.Ok ? at : 0;
-    }
-
-    /// <summary>Asks again after "try again later", as the kernel does. The past may need longer to give way than one call waits.</summary>
-    private static Nfs3Status Ask(Func<Nfs3Status> call)
-    {
-        var begun = Stopwatch.GetTimestamp();
-        var status = call();
-        while (status == Nfs3Status.JukeBox && Stopwatch.GetElapsedTime(begun) < StepMax) status = call();
-        return status;
+        return Jukebox.Repeat(() => Share.Commit(handle).Status) == Nfs3Status.Ok ? at : 0;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Gateway.NfsClient;
 using Gateway.Protocol.Nfs3;
 
 namespace Gateway.Lab.Faults;
@@ -125,8 +126,12 @@ public sealed class CapacityTests
         // In a hidden file, because a client counts the files that it lists.
         var file = share.Create(share.Root, ".filling").Handle!.Value;
         for (var at = 0; at < mebibytes; at++)
-            Assert.That(share.Write(file, (ulong)at * Mebibyte, block, Nfs3Stability.Unstable).Status, Is.EqualTo(Nfs3Status.Ok), $"MiB {at} of {mebibytes}");
-        Assert.That(share.Commit(file).Status, Is.EqualTo(Nfs3Status.Ok));
+        {
+            var offset = (ulong)at * Mebibyte;
+            Assert.That(Jukebox.Repeat(() => share.Write(file, offset, block, Nfs3Stability.Unstable).Status), Is.EqualTo(Nfs3Status.Ok), $"MiB {at} of {mebibytes}");
+        }
+
+        Assert.That(Jukebox.Repeat(() => share.Commit(file).Status), Is.EqualTo(Nfs3Status.Ok));
     }
 
     private Task<string> RunAsync(params string[] arguments) => _cluster.Nasgate.RequireAsync(arguments);

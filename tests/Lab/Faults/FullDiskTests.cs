@@ -125,10 +125,7 @@ public sealed class FullDiskTests
         var began = DateTimeOffset.UnixEpoch;
         for (var written = 0; written < 3 * DiskMebibytes / 2; written += FileBlocks)
         {
-            // The kernel asks again after "try again later", too.
-            Nfs3Status status;
-            while ((status = WriteFile(share, "busy")) == Nfs3Status.JukeBox) { }
-            Assert.That(status, Is.EqualTo(Nfs3Status.Ok), $"after {written} MiB");
+            Assert.That(Jukebox.Repeat(() => WriteFile(share, "busy")), Is.EqualTo(Nfs3Status.Ok), $"after {written} MiB");
             if (written == 0) began = (await HistoryAsync()).GetProperty("since").GetDateTimeOffset();
         }
 

@@ -115,7 +115,7 @@ public sealed class RotTests
         random.NextBytes(_large);
         var large = share.Create(share.Root, "large").Handle!.Value;
         for (var offset = 0; offset < LargeBytes; offset += BlockBytes)
-            share.Write(large, (ulong)offset, _large.AsSpan(offset, BlockBytes), Nfs3Stability.Unstable);
+            Assert.That(share.Write(large, (ulong)offset, _large.AsSpan(offset, BlockBytes), Nfs3Stability.Unstable).Status, Is.EqualTo(Nfs3Status.Ok));
         Assert.That(share.Commit(large).Status, Is.EqualTo(Nfs3Status.Ok));
         for (var i = 0; i < SmallFiles; i++)
         {
