@@ -283,7 +283,9 @@ ip -n "$net" link add br0 type bridge
 ip -n "$net" tuntap add tap0 mode tap
 ip -n "$net" link set tap0 master br0 up
 ip -n "$net" link set br0 up
-[ "$disks" = ssd ] || for machine in 1 2 3; do add_spinning_disk "$work/disk$machine" "$work/m$machine" 12G; done
+# An image grows to its whole size, and three must fit on a tmpfs.
+disk_size=$((4096 + 2 * copy + files / 256))M
+[ "$disks" = ssd ] || for machine in 1 2 3; do add_spinning_disk "$work/disk$machine" "$work/m$machine" "$disk_size"; done
 "create_by_$cluster"
 await "an owner and two standbys" is_whole
 create_client
