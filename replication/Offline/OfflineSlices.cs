@@ -9,9 +9,8 @@ namespace Gateway.Replication.Offline;
 /// <summary>The slices in the segment files of a stopped node. Every call completes on the caller's thread.</summary>
 /// <remarks>
 /// Discards are ignored. Rows of an earlier time may still refer to a discarded slice, and its checksums show whether the bytes are left.
-/// The checkpoint reader needs this interface only to read. The members that serve a running volume are not supported.
 /// </remarks>
-internal sealed class OfflineSlices : ISliceStorage
+internal sealed class OfflineSlices : ISliceSource
 {
     private readonly SliceCatalog _catalog = new();
     private readonly SliceReader _reader;
@@ -38,10 +37,6 @@ internal sealed class OfflineSlices : ISliceStorage
 
     public bool IsEmpty => _catalog.Totals.Count == 0;
 
-    public StoreSpace Space => default;
-
-    public bool HasEnoughNodes => false;
-
     /// <summary>Whether the slice is there, and is not known to be damaged.</summary>
     public bool Has(SliceId id) => _catalog.Find(id).State == SliceState.Live;
 
@@ -65,17 +60,6 @@ internal sealed class OfflineSlices : ISliceStorage
         cancellation.ThrowIfCancellationRequested();
         return new(TryRead(slice, offset, destination.Span) ? StoreOutcome.Ok : StoreOutcome.Damaged);
     }
-
-    public ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source, byte contentClass, CancellationToken cancellation) =>
-        throw new NotSupportedException();
-
-    public ValueTask<SliceWriteResult> WriteCheckpointSliceAsync(ReadOnlyMemory<byte> data, CancellationToken cancellation) =>
-        throw new NotSupportedException();
-
-    public ValueTask<StoreOutcome> VerifySliceAsync(SliceRef slice, CancellationToken cancellation) => throw new NotSupportedException();
-
-    public void Discard(ReadOnlySpan<SliceId> slices) => throw new NotSupportedException();
 
     // Content that could not be looked at must not be reported as missing.
     private bool TryReadBlocks(SliceRef slice, int offset, Span<byte> destination) => _reader.Read(slice, offset, destination, []) switch

@@ -40,13 +40,13 @@ public sealed partial record Checkpoint(
     /// Replaces all rows. Ok: the rows, their number and their set hash are those of the manifest. Otherwise the rows
     /// are empty, and an older checkpoint or a later try is next.
     /// </summary>
-    public async ValueTask<StoreOutcome> RestoreAsync(ISliceStorage slices, IRowStore rows, CancellationToken cancellation) =>
+    public async ValueTask<StoreOutcome> RestoreAsync(ISliceSource slices, IRowStore rows, CancellationToken cancellation) =>
         (await RestoreAsync(slices, rows, acceptsWrongHash: false, cancellation)).Outcome;
 
     /// <summary>The same, and tells whether all slices are intact and only do not add up to the sum in the manifest.</summary>
     /// <param name="acceptsWrongHash">Such a checkpoint is Ok. Some of its rows may differ from what was written.</param>
     public async ValueTask<(StoreOutcome Outcome, bool HasWrongHash)> RestoreAsync(
-        ISliceStorage slices, IRowStore rows, bool acceptsWrongHash, CancellationToken cancellation)
+        ISliceSource slices, IRowStore rows, bool acceptsWrongHash, CancellationToken cancellation)
     {
         rows.Clear();
         var outcome = await LoadAsync(slices, rows, cancellation);
@@ -92,7 +92,7 @@ public sealed partial record Checkpoint(
     private IAsyncEnumerable<ReadOnlyMemory<byte>?> MergeAsync(BatchReader read, CancellationToken cancellation) =>
         LayerMerge.ReadAsync([.. Layers.Select(layer => layer.ReadBatches(read, cancellation))], keepsDeletions: false, cancellation);
 
-    private async ValueTask<StoreOutcome> LoadAsync(ISliceStorage slices, IRowStore rows, CancellationToken cancellation)
+    private async ValueTask<StoreOutcome> LoadAsync(ISliceSource slices, IRowStore rows, CancellationToken cancellation)
     {
         var reader = new LayerReader(slices);
         await foreach (var batch in MergeAsync(reader.ReadAsync, cancellation))

@@ -47,7 +47,7 @@ internal sealed class CheckpointSlice(int bytesMax = SliceLimits.BytesMax)
 
     /// <summary>Reads a slice of rows or old values. Returns the row batch in it.</summary>
     public static async ValueTask<(StoreOutcome Outcome, ReadOnlyMemory<byte> Batch)> ReadAsync(
-        SliceRef slice, ISliceStorage slices, CancellationToken cancellation)
+        SliceRef slice, ISliceSource slices, CancellationToken cancellation)
     {
         var bytes = GC.AllocateUninitializedArray<byte>(slice.Length);
         var outcome = await slices.ReadSliceAsync(slice, 0, bytes, cancellation);

@@ -8,7 +8,7 @@ namespace Gateway.Replication.Store;
 /// Slices on the nodes, as the store sees them. Two implementations: the nodes, and a dictionary for tests.
 /// </summary>
 /// <remarks>All members may be called from any thread.</remarks>
-public interface ISliceStorage
+public interface ISliceStorage : ISliceSource
 {
     /// <summary>Cached; what a majority of nodes last reported. AvailableBytes leaves the reserve out.</summary>
     StoreSpace Space { get; }
@@ -35,10 +35,6 @@ public interface ISliceStorage
     /// behind, and may not depend on it.
     /// </summary>
     ValueTask<SliceWriteResult> WriteCheckpointSliceAsync(ReadOnlyMemory<byte> data, CancellationToken cancellation);
-
-    /// <summary>See <see cref="IVolumeStore.ReadSliceAsync"/>.</summary>
-    ValueTask<StoreOutcome> ReadSliceAsync(
-        SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation);
 
     /// <inheritdoc cref="IVolumeStore.TryReadAhead"/>
     bool TryReadAhead(SliceRef slice) => true;

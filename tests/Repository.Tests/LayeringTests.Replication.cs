@@ -5,7 +5,7 @@ public sealed partial class LayeringTests
     private static readonly FolderOrder ReplicationOrder = new(
         "replication", "Gateway.Replication",
         "Timers", FolderOrder.Root, "Checksums", "Coding", "Disks", "Slices", "Rows", "Trays", "Journal", "Quorum", "Wire", "Links", "Nodes",
-        "Store", "Control", "Offline", "Salvage", "Owner", "Standby");
+        "Store", "Control", "Backups", "Offline", "Salvage", "Owner", "Standby");
 
     /// <summary>The files in <c>Owner</c> itself have no place in it: they are both the options of these parts and their composition.</summary>
     private static readonly FolderOrder OwnerOrder = new(

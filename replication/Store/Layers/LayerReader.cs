@@ -3,7 +3,7 @@ using Gateway.Replication.Slices;
 namespace Gateway.Replication.Store.Layers;
 
 /// <summary>Reads the slices of checkpoints, one at a time, and remembers why the last one could not be read.</summary>
-internal sealed class LayerReader(ISliceStorage slices)
+internal sealed class LayerReader(ISliceSource slices)
 {
     public StoreOutcome Outcome { get; private set; } = StoreOutcome.Ok;
 

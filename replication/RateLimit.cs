@@ -1,8 +1,8 @@
-namespace Gateway.Replication.Owner.Replicas;
+namespace Gateway.Replication;
 
 /// <summary>Limits background loops to a rate that they share.</summary>
 /// <remarks>Any thread. Unused rate is saved for at most one second.</remarks>
-internal sealed class RateLimit(long bytesPerSecond, TimeProvider time)
+public sealed class RateLimit(long bytesPerSecond, TimeProvider time)
 {
     private readonly long _began = time.GetTimestamp();
     private readonly Lock _gate = new();

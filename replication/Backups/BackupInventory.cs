@@ -1,0 +1,121 @@
+namespace Gateway.Replication.Backups;
+
+/// <summary>
+/// What the backup of a volume needs as of one point. Its writer has seen no higher one after that point. So all later writers begin there
+/// or later, and what the point does not need is never needed again.
+/// </summary>
+/// <remarks>Works on the target alone, beside the writer. One call at a time; each may take hours, and may be repeated.</remarks>
+public sealed class BackupInventory
+{
+    private const int DeletedAtOnce = 1000;
+    private const int RequestsMax = 8;
+
+    /// <summary>More damage is found by the next check.</summary>
+    private const int DamagedMax = 100_000;
+
+    private readonly VolumeBackup _backup;
+    private readonly ObjectSizes _chain;
+    private readonly BackupRules _rules;
+
+    internal BackupInventory(VolumeBackup backup, BackupPoint point, ObjectSizes chain, BackupRules rules) =>
+        (_backup, Point, _chain, _rules) = (backup, point, chain, rules);
+
+    public BackupPoint Point { get; }
+
+    /// <summary>Deletes what no kept chain needs, and compares the names and sizes of the rest.</summary>
+    /// <param name="renewsLocks">Extends the locks of all that stays.</param>
+    public async Task<CheckResult> CleanAsync(bool renewsLocks, CancellationToken cancellation)
+    {
+        var (needed, unknownUpTo) = await ReadNeededAsync(cancellation);
+        var (found, garbage, bytes) = (new ObjectSizes(), new List<StoredObject>(), 0L);
+        await foreach (var (id, stored) in ListAsync(cancellation))
+        {
+            // What is above the point belongs to its writer's next points, or to a higher writer.
+            if (needed.Contains(id) || id <= unknownUpTo || id > Point.Id && (id.Writer == Point.Id.Writer || _rules.SparesHigherWriters))
+            {
+                found[id] = (int)Math.Clamp(stored.Bytes, 1, int.MaxValue);
+                bytes += stored.Bytes;
+                continue;
+            }
+
+            garbage.Add(stored);
+            if (garbage.Count == DeletedAtOnce) await DeleteAsync(garbage, cancellation);
+        }
+
+        await DeleteAsync(garbage, cancellation);
+        await DeleteIncompleteAsync(cancellation);
+        if (renewsLocks) await RenewLocksAsync(id => found.Contains(id), cancellation);
+        var wrong = needed.All.Where(one => one.Bytes == int.MaxValue ? !found.Contains(one.Id) : found[one.Id] != one.Bytes);
+        return new CheckResult([.. wrong.Select(one => one.Id).Take(DamagedMax)], bytes);
+    }
+
+    /// <summary>Reads objects of the present chain, and checks every byte.</summary>
+    /// <param name="parts">It reads one of so many parts; 1 for all.</param>
+    /// <param name="turn">Chooses the part. So many successive turns read all.</param>
+    public async Task<CheckResult> ReadAsync(int parts, long turn, CancellationToken cancellation)
+    {
+        var points = new ObjectSizes();
+        await foreach (var (id, _) in _backup.ListPointsAsync(null, cancellation)) points[id] = 1;
+        var (damaged, bytes) = (new List<ObjectId>(), 0L);
+        var chosen = _chain.All.Where(one => (one.Id.Writer.Random % (uint)parts + one.Id.Number) % (uint)parts == (ulong)turn % (uint)parts);
+        await foreach (var (stored, isIntact) in ReadAhead.RunAsync(chosen, CheckAsync, 2L * Pack.BytesMax, cancellation, WeightOf))
+        {
+            bytes += stored.Bytes;
+            if (!isIntact && damaged.Count < DamagedMax) damaged.Add(stored.Id);
+        }
+
+        return new CheckResult(damaged, bytes);
+
+        async Task<(ObjectSize Stored, bool IsIntact)> CheckAsync(ObjectSize stored, CancellationToken stop) =>
+            (stored, points.Contains(stored.Id) ? (await _backup.ReadPointAsync(stored.Id, stop)).Point is not null : await IsIntactAsync(stored, stop));
+    }
+
+    private static long WeightOf(ObjectSize stored) => Math.Max(stored.Bytes, 2L * Pack.BytesMax / RequestsMax);
+
+    private IAsyncEnumerable<(ObjectId Id, StoredObject Stored)> ListAsync(CancellationToken cancellation) =>
+        _backup.ListPointsAsync(null, cancellation).Concat(_backup.ListPacksAsync(cancellation));
+
+    // The size of a pack with a summary may be unknown. It is then int.MaxValue.
+    private async Task<(ObjectSizes Needed, ObjectId? UnknownUpTo)> ReadNeededAsync(CancellationToken cancellation)
+    {
+        var needed = new ObjectSizes();
+        ObjectId? unknownUpTo = null;
+        foreach (var place in Point.Kept.SelectMany(chain => chain.Summary ?? [])) needed[place.Pack] = int.MaxValue;
+        foreach (var chain in Point.Kept)
+        {
+            if (!await ChainSummary.ReadAsync(_backup, chain, needed, cancellation)) unknownUpTo = chain.Last;
+        }
+
+        foreach (var (id, bytes) in _chain.All) needed[id] = bytes;
+        return (needed, unknownUpTo);
+    }
+
+    private async Task DeleteAsync(List<StoredObject> garbage, CancellationToken cancellation)
+    {
+        if (garbage.Count > 0) await _backup.Target.DeleteAsync([.. garbage], cancellation);
+        garbage.Clear();
+    }
+
+    private async Task DeleteIncompleteAsync(CancellationToken cancellation) => await DeleteAsync(
+        await _backup.ListIncompleteAsync(cancellation).Where(file => file.Id < Point.Id).Select(file => file.Stored).Take(DeletedAtOnce)
+            .ToListAsync(cancellation),
+        cancellation);
+
+    private async Task RenewLocksAsync(Predicate<ObjectId> isKept, CancellationToken cancellation)
+    {
+        var marker = _backup.Target.ListAsync("", BackupMarker.Name[..^1], cancellation).Take(1).Where(one => one.Name == BackupMarker.Name);
+        await foreach (var some in ListAsync(cancellation).Where(one => isKept(one.Id)).Select(one => one.Stored).Concat(marker).Chunk(RequestsMax))
+            await Task.WhenAll(some.Select(stored => _backup.Target.RenewLockAsync(stored, cancellation)));
+    }
+
+    private async Task<bool> IsIntactAsync(ObjectSize pack, CancellationToken cancellation)
+    {
+        var content = await _backup.ReadRangeAsync(new FramePlace(pack.Id, 0, Pack.BytesMax), cancellation);
+        using var cipher = _backup.CipherOfPack(pack.Id);
+        return content?.Length == pack.Bytes && Pack.IsIntact(content, cipher);
+    }
+}
+
+/// <param name="Damaged">The objects that are missing, cut or altered.</param>
+/// <param name="Bytes">Of the objects that were looked at.</param>
+public sealed record CheckResult(IReadOnlyList<ObjectId> Damaged, long Bytes);

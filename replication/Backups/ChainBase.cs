@@ -1,0 +1,39 @@
+using Gateway.Replication.Rows;
+using Gateway.Replication.Slices;
+using Gateway.Replication.Store;
+using Gateway.Replication.Store.Layers;
+
+namespace Gateway.Replication.Backups;
+
+/// <summary>The checkpoint with which a chain begins.</summary>
+internal sealed class ChainBase(Checkpoint manifest)
+{
+    public Checkpoint Manifest => manifest;
+
+    public Dictionary<SliceId, SliceRef> Slices { get; } = manifest.AllSlices.DistinctBy(slice => slice.Id).ToDictionary(slice => slice.Id);
+
+    /// <summary>The newest checkpoint, or else a new one. Its rows add up to its hash, because older chains will expire for it.</summary>
+    /// <param name="isNew">The newest one is not to be tried.</param>
+    public static async Task<ChainBase> ChooseAsync(IBackupSource source, bool isNew, CancellationToken cancellation)
+    {
+        if (!isNew && FindNewest(source) is { } newest && await AddsUpAsync(source, newest, cancellation)) return new ChainBase(newest);
+        return await source.WriteCheckpointAsync(cancellation) is { } written && await AddsUpAsync(source, written, cancellation)
+            ? new ChainBase(written)
+            : throw new BackupException(BackupFault.Unreachable, "the volume cannot write a checkpoint now: its nodes are full or away");
+    }
+
+    public List<SliceRef> FindMissing(Catalog catalog) => [.. Slices.Values.Where(slice => catalog.Find(slice) is null)];
+
+    private static Checkpoint? FindNewest(IBackupSource source)
+    {
+        using var rows = source.OpenSnapshot();
+        return Checkpoint.ReadAll(rows).LastOrDefault();
+    }
+
+    private static async Task<bool> AddsUpAsync(IBackupSource source, Checkpoint checkpoint, CancellationToken cancellation)
+    {
+        RowSum sum = default;
+        return await checkpoint.ReadRowsAsync(new LayerReader(source).ReadAsync, rows => sum += RowSum.Of(new RowBatchReader(rows.Span)), cancellation)
+            && sum == checkpoint.Sum;
+    }
+}

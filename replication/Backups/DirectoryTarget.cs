@@ -1,0 +1,168 @@
+using System.Runtime.CompilerServices;
+using Gateway.Replication.Disks;
+
+namespace Gateway.Replication.Backups;
+
+/// <summary>A backup in a directory, which may be on a disk that is unplugged or exchanged at any moment.</summary>
+/// <remarks>
+/// Once it has seen a <see cref="BackupMarker"/>, each call checks that it is still there. Otherwise an empty mount point would get the
+/// objects, or look like a backup that has lost them. A cancelled call returns at once, also if the disk hangs.
+/// </remarks>
+public sealed class DirectoryTarget(string path) : IBackupTarget
+{
+    /// <summary>Packs leave this much free, because only a new point lets old ones expire.</summary>
+    public const long ReserveBytes = 64 << 20;
+
+    private const string TemporaryFolder = "incomplete";
+
+    private readonly string _root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+    private volatile byte[]? _marker;
+
+    public string Location => _root;
+
+    public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation) =>
+        RunAsync(() => Put(name, content.Span), cancellation);
+
+    public Task<byte[]?> GetAsync(string name, int offset, int lengthMax, CancellationToken cancellation) =>
+        RunAsync(() => Get(name, offset, lengthMax), cancellation);
+
+    public async IAsyncEnumerable<StoredObject> ListAsync(string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        foreach (var entry in await RunAsync(() => List(folder, after), cancellation))
+        {
+            if (!entry.Name.EndsWith('/'))
+            {
+                yield return entry;
+                continue;
+            }
+
+            await foreach (var inner in ListAsync(entry.Name, after, cancellation)) yield return inner;
+        }
+    }
+
+    public Task DeleteAsync(IReadOnlyList<StoredObject> objects, CancellationToken cancellation) =>
+        RunAsync(() => Delete(objects), cancellation);
+
+    private Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellation) =>
+        Task.Run(() => Run(work), cancellation).WaitAsync(cancellation);
+
+    private T Run<T>(Func<T> work)
+    {
+        try
+        {
+            RequireSameDisk();
+            var result = work();
+            RequireSameDisk();
+            return result;
+        }
+        catch (Exception error) when (error is DiskException { Fault: DiskFault.Full } or IOException { HResult: Libc.NoSpace })
+        {
+            throw Full(error);
+        }
+        catch (Exception error) when (error is DiskException or IOException or UnauthorizedAccessException)
+        {
+            throw new BackupException(BackupFault.Unreachable, $"cannot use {_root}: {error.Message}", error);
+        }
+    }
+
+    private BackupException Full(Exception? error = null) =>
+        new(BackupFault.Full, $"{_root} is full: free some space there, or keep the backup for a shorter time", error);
+
+    private void RequireSameDisk()
+    {
+        if (_marker is { } known && !known.AsSpan().SequenceEqual(Read(BackupMarker.Name, 0, BackupMarker.BytesMax)))
+            throw new BackupException(BackupFault.Unreachable, $"{_root} no longer has this backup: is its disk plugged in and mounted?");
+    }
+
+    private byte[]? Get(string name, int offset, int lengthMax)
+    {
+        var content = Read(name, offset, lengthMax);
+        if (name == BackupMarker.Name) _marker ??= content;
+        return content;
+    }
+
+    private byte[]? Read(string name, int offset, int lengthMax)
+    {
+        try
+        {
+            using var file = File.OpenHandle(Path.Join(_root, name));
+            var content = GC.AllocateUninitializedArray<byte>((int)Math.Clamp(RandomAccess.GetLength(file) - offset, 0, lengthMax));
+            var done = 0;
+            while (done < content.Length && RandomAccess.Read(file, content.AsSpan(done), (long)offset + done) is > 0 and var read) done += read;
+            return done == content.Length ? content : content[..done];
+        }
+        catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    private bool Put(string name, ReadOnlySpan<byte> content)
+    {
+        var (file, temporary) = (Path.Join(_root, name), TemporaryOf(name));
+        using var scratch = new LinuxDisk(Path.GetDirectoryName(temporary)!);
+        if (name.Contains(VolumeBackup.PacksFolder, StringComparison.Ordinal) && scratch.Space.AvailableBytes < content.Length + ReserveBytes)
+            throw Full();
+        using var folder = new LinuxDisk(Path.GetDirectoryName(file)!);
+        try
+        {
+            File.Delete(temporary);
+            using (var written = scratch.Create(Path.GetFileName(temporary)))
+            {
+                written.Write(0, content);
+                written.Sync();
+                written.DropCached(0, content.Length);
+            }
+
+            File.Move(temporary, file, overwrite: true);
+        }
+        finally
+        {
+            File.Delete(temporary);
+        }
+
+        folder.SyncDirectory();
+        return true;
+    }
+
+    // In the folder of its volume, so that the daily cleaning finds what a crash has left.
+    private string TemporaryOf(string name) =>
+        name.Split('/') is [var volume, .. { Length: > 0 } rest]
+            ? Path.Join(_root, volume, TemporaryFolder, string.Join('.', rest))
+            : Path.Join(_root, $"{name}.{TemporaryFolder}");
+
+    // Folders end with a slash, and so sort as the names in them do.
+    private List<StoredObject> List(string folder, string after)
+    {
+        try
+        {
+            return
+            [
+                .. new DirectoryInfo(Path.Join(_root, folder)).EnumerateFileSystemInfos()
+                    .Select(entry => (Name: folder + entry.Name + (entry is DirectoryInfo ? "/" : ""), File: entry as FileInfo))
+                    .Where(entry => entry.Name != "lost+found/" && IsAfter(entry.Name, after) && entry.File is not { Exists: false })
+                    .Select(entry => new StoredObject(entry.Name, entry.File?.Length ?? 0)).OrderBy(entry => entry.Name, StringComparer.Ordinal),
+            ];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    private static bool IsAfter(string name, string after) =>
+        string.CompareOrdinal(name, after) > 0 || name.EndsWith('/') && after.StartsWith(name, StringComparison.Ordinal);
+
+    private bool Delete(IReadOnlyList<StoredObject> objects)
+    {
+        foreach (var folder in objects.Select(stored => Path.Join(_root, stored.Name)).GroupBy(file => Path.GetDirectoryName(file)!))
+        {
+            if (!Directory.Exists(folder.Key)) continue;
+            foreach (var file in folder) File.Delete(file);
+            var isShared = folder.Key == _root || Path.GetFileName(folder.Key) == TemporaryFolder;
+            if (!isShared && !Directory.EnumerateFileSystemEntries(folder.Key).Any()) Directory.Delete(folder.Key);
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,83 @@
+using Gateway.Replication.Journal;
+using Gateway.Replication.Rows;
+using Gateway.Replication.Slices;
+using Gateway.Replication.Store;
+
+namespace Gateway.Replication.Backups;
+
+/// <summary>A point whose chain can be read back to its beginning. Failures throw <see cref="BackupException"/>.</summary>
+public sealed class FoundPoint
+{
+    private readonly StoredChain _chain;
+
+    internal FoundPoint(StoredChain chain) => _chain = chain;
+
+    public BackupPoint Point => _chain.Tip;
+
+    public ObjectId Id => Point.Id;
+
+    public VolumeBackup Backup => _chain.Backup;
+
+    /// <summary>Loads the catalog.</summary>
+    /// <param name="catalog">Rows that nobody else uses. If they are from an earlier call, only what they lack is read.</param>
+    /// <param name="openSpare">Returns more such rows. It is called once at most, when a pack is damaged. The caller disposes them.</param>
+    public async Task<BackupSlices> OpenSlicesAsync(IRowStore catalog, Func<IRowStore> openSpare, CancellationToken cancellation)
+    {
+        var places = new Catalog(catalog);
+        return new BackupSlices(Backup, places, openSpare) { Problem = await _chain.LoadCatalogAsync(places, cancellation) };
+    }
+
+    /// <summary>Fills empty rows with those of the point, and compares their hash.</summary>
+    public async Task RebuildAsync(BackupSlices slices, IRowStore rows, CancellationToken cancellation)
+    {
+        try
+        {
+            var outcome = await _chain.Base!.RestoreAsync(slices.Strict, rows, cancellation);
+            if (outcome != StoreOutcome.Ok) throw Damaged(_chain.Points[0].Id, "has a checkpoint that does not match its hash");
+            await ReplayAsync(rows, cancellation);
+        }
+        catch (BackupException error) when (error.Fault == BackupFault.Damaged && rows.Applied.Index == 0)
+        {
+            throw new BackupException(error.Fault, error.Message + PointSearch.Advise(_chain, _chain.Points[0].Id), error);
+        }
+        catch (Exception error) when (error is InvalidDataException or InvariantException)
+        {
+            throw new BackupException(
+                BackupFault.Damaged, $"the backup is inconsistent, or needs a newer version of Nasgate: {error.Message}", error);
+        }
+
+        if (rows.Applied != Point.Position || new RowSum(rows.Count, rows.SetHash) != Point.Rows)
+            throw Damaged(Id, "does not match the hash of its rows");
+    }
+
+    /// <summary>The slices that the point says it has, and that its catalog lacks. For rows that <see cref="RebuildAsync"/> has filled.</summary>
+    public long CountUnlistedBytes(BackupSlices slices, IRowStore rows)
+    {
+        using var view = rows.OpenSnapshot();
+        var ofCheckpoints = Checkpoint.ReadAll(view).SelectMany(one => one.AllSlices).ToHashSet();
+        var (page, missing) = (new SliceRef[4096], 0L);
+        for (SliceId? after = null; SystemRows.ReadLiveSlices(view, after, page) is > 0 and var count; after = page[count - 1].Id)
+            missing += page.Take(count).Where(slice => !ofCheckpoints.Contains(slice) && !slices.Has(slice)).Sum(slice => (long)slice.Length);
+        return Math.Max(0, missing - Point.Content.UnsentBytes() - Point.Content.LostBytes);
+    }
+
+    private BackupException Damaged(ObjectId point, string problem) => BackupException.Damaged(Backup.NameOfPoint(point), problem);
+
+    // The hash at the end covers all rows, so those in the journal do not matter.
+    private async Task ReplayAsync(IRowStore rows, CancellationToken cancellation)
+    {
+        var replay = new RowReplay(rows, int.MaxValue) { AcceptedThrough = ulong.MaxValue };
+        await foreach (var (place, content) in Backup.ReadFramesAsync(_chain.Points.SelectMany(point => point.Point!.Journal), cancellation))
+        {
+            if (content is null || JournalFrame.Read(content) is not { } entries)
+                throw BackupException.Damaged(Backup.NameOfPack(place.Pack), $"is missing or damaged{PointSearch.Advise(_chain, place.Pack)}");
+            foreach (var entry in entries)
+            {
+                if (!JournalChain.Follows(rows.Applied.Chain, entry)) throw Damaged(Id, $"has a gap in its journal at entry {entry.Index}");
+                replay.Stage(entry);
+            }
+        }
+
+        replay.Publish();
+    }
+}

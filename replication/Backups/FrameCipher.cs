@@ -1,0 +1,83 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using ZstdSharp;
+
+namespace Gateway.Replication.Backups;
+
+/// <summary>
+/// The frames of one object: <c>nonce (12) | content, compressed by zstd and encrypted by AES-256-GCM | tag (16)</c>. The key follows from
+/// the name and the tag covers the offset, so a frame opens only where it was written.
+/// </summary>
+/// <remarks>One thread at a time.</remarks>
+internal sealed class FrameCipher(RecoveryKey key, string name) : IDisposable
+{
+    /// <summary>Twice the longest slice or journal entry.</summary>
+    public const int ContentBytesMax = 8 << 20;
+
+    private const int NonceBytes = 12;
+    private const int TagBytes = 16;
+
+    private readonly AesGcm _gcm = new(key.Derive(name), TagBytes);
+    private Decompressor? _decompressor;
+
+    public static Compressor CreateCompressor() => new(level: 1);
+
+    public static int BytesMaxOf(int contentBytes) => NonceBytes + Compressor.GetCompressBound(contentBytes) + TagBytes;
+
+    /// <summary>Returns the length of the frame.</summary>
+    /// <param name="frame">Has at least <see cref="BytesMaxOf"/> the content.</param>
+    public int Seal(Compressor compressor, ReadOnlySpan<byte> content, int offset, Span<byte> frame)
+    {
+        Invariant.Holds(content.Length <= ContentBytesMax, "The content fits into a frame.");
+        var text = frame.Slice(NonceBytes, compressor.Wrap(content, frame[NonceBytes..^TagBytes]));
+        RandomNumberGenerator.Fill(frame[..NonceBytes]);
+        _gcm.Encrypt(frame[..NonceBytes], text, text, frame.Slice(NonceBytes + text.Length, TagBytes), Context(offset, stackalloc byte[8]));
+        return NonceBytes + text.Length + TagBytes;
+    }
+
+    /// <summary>Null if the bytes are not the frame that was written at this offset.</summary>
+    public byte[]? Open(ReadOnlySpan<byte> frame, int offset)
+    {
+        if (frame.Length <= NonceBytes + TagBytes) return null;
+        var buffer = ArrayPool<byte>.Shared.Rent(frame.Length - NonceBytes - TagBytes);
+        try
+        {
+            var text = buffer.AsSpan(0, frame.Length - NonceBytes - TagBytes);
+            _gcm.Decrypt(frame[..NonceBytes], frame[NonceBytes..^TagBytes], frame[^TagBytes..], text, Context(offset, stackalloc byte[8]));
+
+            // An intruder has the key, so the length is not trusted.
+            if (Decompressor.GetDecompressedSize(text) is not (<= ContentBytesMax and var length)) return null;
+            var content = GC.AllocateUninitializedArray<byte>((int)length);
+            return (_decompressor ??= new Decompressor()).Unwrap(text, content) == content.Length ? content : null;
+        }
+        catch (Exception error) when (error is AuthenticationTagMismatchException or ZstdException)
+        {
+            return null;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
+    public void Dispose()
+    {
+        _gcm.Dispose();
+        _decompressor?.Dispose();
+    }
+
+    private static Span<byte> Context(int offset, Span<byte> bytes)
+    {
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, offset);
+        return bytes;
+    }
+}
+
+/// <summary>Where a frame is.</summary>
+public readonly record struct FramePlace(ObjectId Pack, int Offset, int Length)
+{
+    internal int End => Offset + Length;
+
+    internal bool IsPossible => Offset >= 0 && Length > 0 && Offset <= Backups.Pack.BytesMax - Length;
+}

@@ -1,0 +1,32 @@
+using Gateway.Replication.Rows;
+using Gateway.Replication.Rows.History;
+using Gateway.Replication.Store;
+
+namespace Gateway.Replication.Backups;
+
+/// <summary>The state of a volume that the next whole point will have.</summary>
+/// <param name="Time">Everything that was acknowledged before is in it.</param>
+/// <param name="WindowSeconds">Null without a history.</param>
+internal sealed record Goal(
+    AppliedPosition Position, RowSum Rows, DateTimeOffset Time, SnapshotTable Snapshots, uint? WindowSeconds, List<Checkpoint> Checkpoints)
+{
+    public static async Task<Goal> ReadAsync(IBackupSource source, TimeProvider time, CancellationToken cancellation)
+    {
+        var goal = Read(source, time.GetUtcNow());
+        return await source.ConfirmAsync(cancellation)
+            ? goal
+            : throw new BackupException(BackupFault.Unreachable, "the volume has no majority of its nodes");
+    }
+
+    /// <summary>True if the present or a snapshot needs the slice, and the backup lacks it.</summary>
+    public bool Requires(WantedSlice wanted) =>
+        wanted.State == WantedState.Missing && (wanted.Death == 0 || Snapshots.Need(wanted.Slice.Id, wanted.Death));
+
+    private static Goal Read(IBackupSource source, DateTimeOffset now)
+    {
+        using var rows = source.OpenSnapshot();
+        return new Goal(
+            rows.Position, new RowSum(rows.Count, rows.SetHash), now, SnapshotTable.Read(rows), HistoryRow.Find(rows)?.WindowSeconds,
+            Checkpoint.ReadAll(rows));
+    }
+}

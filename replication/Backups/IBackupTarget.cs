@@ -1,0 +1,38 @@
+namespace Gateway.Replication.Backups;
+
+/// <summary>Where a backup is stored: objects by name, with slashes between the parts of a name.</summary>
+/// <remarks>
+/// Any thread. Failures throw <see cref="BackupException"/>, and a write that has failed may still take effect later. A write that has
+/// completed is durable, and in every later listing.
+/// </remarks>
+public interface IBackupTarget
+{
+    /// <summary>For messages.</summary>
+    string Location { get; }
+
+    /// <summary>Stores a whole object or nothing. A name is written with one content only.</summary>
+    Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation);
+
+    /// <summary>Reads a range, which ends early with the object. Null if there is no such object.</summary>
+    Task<byte[]?> GetAsync(string name, int offset, int lengthMax, CancellationToken cancellation);
+
+    /// <summary>The objects in a folder and below it, in the ordinal order of their names.</summary>
+    /// <param name="folder">Empty, or ending with a slash.</param>
+    /// <param name="after">Names up to this one are left out.</param>
+    IAsyncEnumerable<StoredObject> ListAsync(string folder, string after, CancellationToken cancellation);
+
+    /// <summary>Deletes up to 1,000 objects. Those that are locked stay, and those that are gone are no error.</summary>
+    Task DeleteAsync(IReadOnlyList<StoredObject> objects, CancellationToken cancellation);
+
+    /// <summary>Extends the lock of an object to that of a new one. Does nothing at a target without locks.</summary>
+    Task RenewLockAsync(StoredObject stored, CancellationToken cancellation) => Task.CompletedTask;
+}
+
+public sealed record StoredObject(string Name, long Bytes)
+{
+    /// <summary>At a target that keeps versions: the first one of the name. Otherwise null.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>When that version was stored, by the clock of the target.</summary>
+    public DateTimeOffset? StoredAt { get; init; }
+}

@@ -1,0 +1,59 @@
+using Gateway.Replication.Slices;
+
+namespace Gateway.Replication.Backups;
+
+/// <summary>Turns the catalog of a chain into that of its successor. The new chain names only the packs in which it needs a slice.</summary>
+internal sealed class Inheritance(Catalog catalog, Backlog backlog, BackupOptions options)
+{
+    /// <summary>Fewer tiny packs stay, or the rest of one compaction would be the reason for the next.</summary>
+    private const int TinyPacksMin = 8;
+
+    private readonly ObjectSizes _sizes = catalog.ReadSizes();
+    private readonly ObjectSizes _used = new();
+
+    /// <summary>The slices of damaged packs are missing again. Those of wasteful packs are sent again, and stay until then.</summary>
+    /// <param name="baseSlices">They may have lost their rows already.</param>
+    public void Run(IReadOnlyDictionary<SliceId, SliceRef> baseSlices, IReadOnlySet<ObjectId> damaged, CancellationToken cancellation)
+    {
+        foreach (var pack in damaged) _sizes[pack] = 0;
+        DropUnneeded(baseSlices, cancellation);
+        foreach (var (id, _) in catalog.Objects.Where(stored => !_used.Contains(stored.Id)))
+        {
+            catalog.Changes.Delete(CatalogRows.KeyOf(id, new byte[CatalogRows.ObjectKeyBytes]));
+            catalog.ApplyIfFull();
+        }
+
+        catalog.Apply();
+        backlog.Rescan(cancellation);
+        var mergesTiny = _used.All.Count(pack => IsTiny(pack.Id)) >= TinyPacksMin;
+        foreach (var (slice, place) in catalog.Placed)
+        {
+            if (!IsWasteful(place.Pack) && !(mergesTiny && IsTiny(place.Pack))) continue;
+            catalog.Changes.Put(new WantedSlice(slice, 0, WantedState.Packed));
+            catalog.ApplyIfFull();
+        }
+
+        catalog.Apply();
+    }
+
+    private bool IsTiny(ObjectId pack) => _sizes[pack] < 2 * options.WasteBytesMin;
+
+    private bool IsWasteful(ObjectId pack) => _used[pack] < _sizes[pack] / 2 && !IsTiny(pack);
+
+    // Both lists are in the order of the ids.
+    private void DropUnneeded(IReadOnlyDictionary<SliceId, SliceRef> baseSlices, CancellationToken cancellation)
+    {
+        using var live = backlog.ScanVolume(cancellation).GetEnumerator();
+        var hasLive = live.MoveNext();
+        foreach (var (slice, place) in catalog.Placed)
+        {
+            while (hasLive && live.Current.Slice.Id < slice.Id) hasLive = live.MoveNext();
+            var needed = hasLive && live.Current.Slice.Id == slice.Id ? live.Current.Slice : baseSlices.GetValueOrDefault(slice.Id);
+            if (_sizes.Contains(place.Pack) && (needed == slice || !catalog.ComparesChecksums && needed.Id == slice.Id))
+                _used[place.Pack] += place.Length;
+            else
+                catalog.Changes.Delete(CatalogRows.PlacedKind, slice.Id);
+            catalog.ApplyIfFull();
+        }
+    }
+}

@@ -1,0 +1,131 @@
+using Gateway.Replication.Rows;
+using Gateway.Replication.Store;
+
+namespace Gateway.Replication.Backups;
+
+/// <summary>
+/// The points of one writer: claims the target, finds the chains there, and adds points. No lock is needed: a writer announces itself
+/// before it reads, and looks for a higher one after each point. So of two writers, at least one sees the other.
+/// </summary>
+/// <remarks>One caller at a time. After a failure it must not be used again.</remarks>
+internal sealed class PointLog(VolumeBackup backup, WriterId writer, Catalog catalog, PackWriter packs, BackupOptions options, TimeProvider time)
+{
+    private List<BackupChain> _kept = [];
+    private long _startAge;
+    private long _startedAt;
+
+    /// <summary>Null before the first point of the volume.</summary>
+    public BackupPoint? Tip { get; private set; }
+
+    /// <summary>The tip's chain cannot be read in full, so its objects are not all known.</summary>
+    public bool IsTipDamaged { get; private set; }
+
+    public UpkeepTimes Upkeep { get; set; }
+
+    public long Age => _startAge + (long)time.GetElapsedTime(_startedAt).TotalSeconds;
+
+    /// <summary>Loads the catalog of the highest point, and returns the checkpoint of its chain if that can be continued.</summary>
+    public async Task<Checkpoint?> StartAsync(CancellationToken cancellation)
+    {
+        await backup.ClaimAsync(writer, cancellation);
+        var listed = await backup.ListPointsAsync(null, cancellation).Select(point => point.Id).ToListAsync(cancellation);
+        if (listed is [.., var highest] && highest.Writer.IsAbove(writer)) throw Superseded();
+        _startedAt = time.GetTimestamp();
+        if (await StoredChain.FindTipAsync(backup, listed, cancellation) is not { Point: { } tip } stored)
+        {
+            catalog.Clear();
+            KeepUnreadable(listed);
+            return null;
+        }
+
+        var chain = await StoredChain.ReadAsync(backup, stored, listed, cancellation);
+        IsTipDamaged = await chain.LoadCatalogAsync(catalog, cancellation) is not null || chain.Base is null;
+        (Tip, Upkeep, _kept) = (tip, tip.Upkeep, [.. tip.Kept]);
+        _startAge = tip.Age + (long)Math.Clamp((time.GetUtcNow() - tip.WrittenAt).TotalSeconds, 0, options.ClockStepMax.TotalSeconds);
+        return IsTipDamaged ? null : chain.Base;
+    }
+
+    /// <summary>Adds the tip's chain to the kept ones. To be called while the catalog still has its objects.</summary>
+    public async Task EndChainAsync(CancellationToken cancellation)
+    {
+        if (Tip is null) return;
+        var summary = IsTipDamaged ? null : await ChainSummary.WriteAsync(catalog.Objects, packs, cancellation);
+        if (Retention.FindMerge(_kept, options) is { } at) await MergeAsync(at, cancellation);
+        _kept.Add(Tip.Chain with { Summary = summary });
+        (Tip, IsTipDamaged) = (null, false);
+    }
+
+    /// <summary>Stores all packs and then the point. When it returns, the point may be reported, and what it lacks may be deleted.</summary>
+    /// <exception cref="BackupException">Among others: a higher writer has begun.</exception>
+    public async Task<BackupPoint> AddAsync(PointDraft draft, CancellationToken cancellation)
+    {
+        var (stored, id, age) = (await packs.FlushAsync(cancellation), packs.NextId(), Age);
+        var chain = Tip?.Chain ?? new BackupChain { First = id, Last = id, Points = 0, Began = draft.Time };
+        chain = Retention.Extend(chain, _kept, id, draft.Time, draft.Content.IsWhole()) with
+        {
+            JournalBytes = chain.JournalBytes + draft.JournalBytes,
+            ChangedAge = chain.ChangedAge ?? (draft.ChangesSlices ? age : null),
+        };
+        _kept = Retention.Apply(_kept, chain, draft.Content.IsWhole(), age, options);
+        var point = new BackupPoint
+        {
+            Format = BackupPoint.FormatNow,
+            Volume = draft.Label.Volume,
+            Secret = draft.Label.Secret,
+            Previous = Tip?.Id,
+            Base = Tip is null ? draft.Base!.ToPayload() : null,
+            Position = draft.Position,
+            Rows = draft.Rows,
+            Time = draft.Time,
+            Content = draft.Content,
+            Journal = draft.Journal,
+            Catalog = draft.Catalog,
+            Packs = stored,
+            Chain = chain,
+            Kept = [.. _kept],
+            WrittenAt = time.GetUtcNow(),
+            Age = age,
+            Upkeep = Upkeep,
+        };
+        catalog.Reach(Tip = point, await backup.PutPointAsync(point, cancellation));
+        return await backup.ListPointsAsync(id, cancellation).AnyAsync(cancellation) ? throw Superseded() : point;
+    }
+
+    private async Task MergeAsync(int at, CancellationToken cancellation)
+    {
+        var objects = new ObjectSizes();
+        var isKnown = await ChainSummary.ReadAsync(backup, _kept[at], objects, cancellation)
+            && await ChainSummary.ReadAsync(backup, _kept[at + 1], objects, cancellation);
+        _kept[at] = Retention.Merge(_kept[at], _kept[at + 1], isKnown ? await ChainSummary.WriteAsync(objects.All, packs, cancellation) : null);
+        _kept.RemoveAt(at + 1);
+    }
+
+    private BackupException Superseded() => new(
+        BackupFault.Superseded, $"another cluster, or a later owner of the volume, has taken over the backup in {backup.Target.Location}");
+
+    // Nothing says what such points need. It all stays as long as a chain would.
+    private void KeepUnreadable(List<ObjectId> listed)
+    {
+        if (listed.FindAll(id => id.Number != 0) is [var first, ..] points)
+            _kept = [new BackupChain { First = first, Last = points[^1], Points = points.Count, Began = time.GetUtcNow() }];
+    }
+}
+
+/// <summary>What a restore needs beside the volume's own data.</summary>
+/// <param name="Volume">Its name.</param>
+/// <param name="Secret">Of the cluster.</param>
+public sealed record BackupLabel(string Volume, byte[] Secret);
+
+/// <summary>The members of a <see cref="BackupPoint"/> that describe the volume.</summary>
+internal sealed record PointDraft(BackupLabel Label, AppliedPosition Position, RowSum Rows, DateTimeOffset Time, PointContent Content)
+{
+    public Checkpoint? Base { get; init; }
+
+    public IReadOnlyList<FramePlace> Journal { get; init; } = [];
+
+    public long JournalBytes { get; init; }
+
+    public IReadOnlyList<FramePlace> Catalog { get; init; } = [];
+
+    public bool ChangesSlices { get; init; }
+}
