@@ -32,6 +32,9 @@ public sealed class ClusterSecret
 
     public Guid Cluster { get; }
 
+    /// <summary>For a backup, which must bring it back.</summary>
+    public byte[] Export() => [.. _key];
+
     /// <summary>A key of 32 bytes for a purpose of its own; it reveals neither the secret nor other keys.</summary>
     public byte[] DeriveKey(string purpose) =>
         HKDF.Expand(HashAlgorithmName.SHA256, HMACSHA256.HashData(_key, "nasgate keys"u8), 32, Encoding.UTF8.GetBytes(purpose));

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Gateway.Replication.Backups;
 using Gateway.Replication.Control;
 using Gateway.Replication.Owner.Epochs;
 using Gateway.Replication.Owner.Members;
@@ -53,6 +54,7 @@ public sealed class OwnedVolume : IAsyncDisposable
             Forecast = forecast,
         };
         Store = store;
+        BackupSource = new OwnerBackupSource(recovered, store, new CommittedEntries(site.Peers, site.Time));
         _logger = site.Loggers.CreateLogger<OwnedVolume>();
         _work = new VolumeWork(recovered, site.Peers, recovered.Store, housekeeping, site.Options, site.Time, _logger);
         site.ControlRecord.Replaced = _work.NodeCameBack;
@@ -71,6 +73,12 @@ public sealed class OwnedVolume : IAsyncDisposable
     public ulong Epoch => _owner.Epoch;
 
     public IVolumeStore Store { get; }
+
+    public IBackupSource BackupSource { get; }
+
+    /// <summary>True if each node that stores content was compared, and lacks nothing.</summary>
+    public bool HasAllCopies => _site.Peers.Holders.Where(peer => !peer.IsWitness)
+        .All(peer => _work.Heal.IsChecked(peer) && _work.Owed.CountOf(peer) == 0);
 
     /// <summary>Completes when the volume is no longer owned, or no longer served.</summary>
     public Task<JournalStop> Stopped => _stopped.Task;

@@ -2,6 +2,7 @@ using System.Net;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner.Epochs;
 using Gateway.Replication.Owner.Peers;
+using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
@@ -106,6 +107,9 @@ public sealed record ReplicationOptions
 
     /// <summary>Returns how much memory slices that were read may take now. Volumes of one process can share it.</summary>
     public Func<long> SliceCacheBytes { get; init; } = static () => 64 << 20;
+
+    /// <summary>Asked for the slices from before a restore that no node has yet.</summary>
+    public IRestoredContent? Restored { get; init; }
 
     /// <summary>Its clock is replaced by that of the volume.</summary>
     public LmdbOptions Rows { get; init; } = new();

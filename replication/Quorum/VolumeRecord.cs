@@ -73,6 +73,13 @@ public sealed record VolumeRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ulong HashesAcceptedThrough { get; init; }
 
+    /// <summary>The first epoch after the volume was restored from a backup; 0 if it never was.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ulong RestoredBefore { get; init; }
+
+    /// <summary>True if the data members have the slices of the tray while it has no row. A restore drops the rows of all trays.</summary>
+    public bool BeganOnMembers(TrayId tray) => tray.BeganOnMembers || tray.Epoch < RestoredBefore;
+
     /// <summary>The record of a volume that never had an owner. The first owner admits its members.</summary>
     public static VolumeRecord Of(Guid id, IEnumerable<VolumeMember> members, string ownerAddress, int leaseMilliseconds) => new()
     {

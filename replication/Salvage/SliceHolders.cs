@@ -47,5 +47,5 @@ internal sealed class SliceHolders
     public bool Have(SliceId slice) => _trays.TryGetValue(TrayId.Of(slice), out var tray)
         ? tray.Shards.Count(shard => _inventories.GetValueOrDefault(shard.Node)?.Invoke(shard.Stored(slice)) == true)
             >= tray.Protection.DataColumns
-        : TrayId.Of(slice).BeganOnMembers && _ofMembers.Exists(has => has(slice));
+        : _ofMembers.Exists(has => has(slice));
 }

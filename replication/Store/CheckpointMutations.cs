@@ -53,7 +53,7 @@ internal sealed class ForgetCheckpoints(int kept = ForgetCheckpoints.Kept) : Sys
     {
         var manifests = Checkpoint.ReadAll(context);
         if (manifests.Count < kept) return;
-        OldestKept = manifests[^kept].Position.Index;
+        OldestKept = kept == 0 ? 0 : manifests[^kept].Position.Index;
         var (gone, used) = (manifests[..^kept], manifests[^kept..].SelectMany(one => one.AllSlices));
         foreach (var slice in gone.SelectMany(one => one.AllSlices).Except(used)) context.Discard(slice);
         foreach (var manifest in gone) context.Delete(SystemRows.CheckpointKey(manifest.Position.Index));

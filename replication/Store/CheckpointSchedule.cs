@@ -67,7 +67,7 @@ internal sealed class CheckpointSchedule(
         _journalBytesAtRenewal ??= journalBytes;
         var due = Volatile.Read(ref _dueAt);
         if (due < 0) Volatile.Write(ref _dueAt, due = FirstDue(rows));
-        if (journalBytes + (_failed ? 0 : PaddingBytes) >= due) _ = RunAsync();
+        if (options.SchedulesCheckpoints && journalBytes + (_failed ? 0 : PaddingBytes) >= due) _ = RunAsync();
     }
 
     /// <summary>Called by the sequencer twice a second. Returns at once: true when it has begun a checkpoint.</summary>
@@ -76,7 +76,7 @@ internal sealed class CheckpointSchedule(
         _fullTicks = _isFull ? Math.Min(_fullTicks + 1, PatientTicks) : 0;
 
         // Each pause is checked only once, so ticks do not count while no checkpoint can be started.
-        if (!_running.IsCompleted || !slices.HasEnoughNodes) return false;
+        if (!CanStart) return false;
         if (_quietTicks == LongPauseTicks && !KeepsDoubted) return false;
         var isDue = KeepsDoubted || ++_quietTicks switch
         {
@@ -146,6 +146,8 @@ internal sealed class CheckpointSchedule(
         await running;
         _stop.Dispose();
     }
+
+    private bool CanStart => options.SchedulesCheckpoints && _running.IsCompleted && slices.HasEnoughNodes;
 
     private long DistanceBytes =>
         Math.Min(options.CheckpointBytesMin, Math.Max(DistanceBytesMin, slices.Space.TotalBytes / DiskShare));

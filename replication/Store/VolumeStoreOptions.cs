@@ -29,6 +29,9 @@ public sealed record VolumeStoreOptions
     /// <summary>The same as a share of the last checkpoint's bytes; the larger of both counts.</summary>
     public double CheckpointShare { get; init; } = 0.25;
 
+    /// <summary>False if checkpoints are written only on request.</summary>
+    public bool SchedulesCheckpoints { get; init; } = true;
+
     /// <summary>A checkpoint of at least so many bytes is continued with deltas.</summary>
     public long LayeredBytesMin { get; init; } = 32 << 20;
 

@@ -13,6 +13,7 @@ namespace Gateway.Replication.Owner.Peers;
 /// <remarks>Any thread. A change of the record or of the links creates a new instance.</remarks>
 internal sealed class SliceLayout
 {
+    private readonly VolumeRecord _record;
     private readonly SlicePlacement _placement;
     private readonly SliceNodes _all;
     private readonly TrayCache? _trays;
@@ -21,9 +22,9 @@ internal sealed class SliceLayout
     /// <param name="peers">The linked nodes. Witnesses, and nodes that the record does not name, store nothing.</param>
     public SliceLayout(VolumeRecord record, IReadOnlyList<NodePeer> peers, IRowStore? rows = null)
     {
-        _placement = new SlicePlacement(record);
+        (_record, _placement) = (record, new SlicePlacement(record));
         _all = new SliceNodes([.. peers.Where(peer => _placement.Nodes.Contains(peer.Node))], _placement);
-        _trays = record.Layout is null || rows is null ? null : new TrayCache(rows, peers, _all);
+        _trays = record.Layout is null || rows is null ? null : new TrayCache(record, rows, peers, _all);
     }
 
     /// <summary>The data members. For work that is done per node, not per slice.</summary>
@@ -37,7 +38,7 @@ internal sealed class SliceLayout
 
     /// <summary>Does not allocate for a tray that was used recently.</summary>
     public SliceNodes NodesOf(SliceId slice) =>
-        _trays?.NodesOf(TrayId.Of(slice)) ?? (TrayId.Of(slice).BeganOnMembers ? _all : SliceNodes.None);
+        _trays?.NodesOf(TrayId.Of(slice)) ?? (_record.BeganOnMembers(TrayId.Of(slice)) ? _all : SliceNodes.None);
 
     /// <inheritdoc cref="TrayCache.Forget"/>
     public void Forget(TrayId tray) => _trays?.Forget(tray);

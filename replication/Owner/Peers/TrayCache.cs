@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Gateway.Replication.Quorum;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Trays;
 
@@ -7,7 +8,7 @@ namespace Gateway.Replication.Owner.Peers;
 /// <summary>The nodes of the trays that were used last. The rows are the source, so a takeover loads nothing.</summary>
 /// <remarks>Any thread.</remarks>
 /// <param name="members">For trays that began on the data members and have no row.</param>
-internal sealed class TrayCache(IRowStore rows, IEnumerable<NodePeer> peers, SliceNodes members)
+internal sealed class TrayCache(VolumeRecord record, IRowStore rows, IEnumerable<NodePeer> peers, SliceNodes members)
 {
     private const int TraysMax = 32768;
 
@@ -37,7 +38,7 @@ internal sealed class TrayCache(IRowStore rows, IEnumerable<NodePeer> peers, Sli
         {
             using var snapshot = rows.OpenSnapshot();
             nodes = TrayRows.Find(snapshot, id) is { } tray ? new SliceNodes(tray, _peers.GetValueOrDefault)
-                : id.BeganOnMembers ? members
+                : record.BeganOnMembers(id) ? members
                 : SliceNodes.None;
         }
         catch (ObjectDisposedException)

@@ -29,9 +29,10 @@ internal sealed class SliceClient : ISliceStorage
     {
         (_volume, _peers, _owed, Spilled) = (volume, peers, owed, spilled);
         var checksums = new BlockChecksums();
-        Fetch = new SliceFetch(volume, peers, owed, spilled, checksums, time);
+        Fetch = new SliceFetch(volume, peers, owed, spilled, checksums, time) { Restored = options.Restored };
         Cache = new SliceCache(options.SliceCacheBytes);
         _discards = new SliceDiscards(volume, peers, options, time);
+        Holds = new SliceHolds(slices => Free(slices), time);
         Survey = new StorageSurvey(peers, owed, options, time);
         var opening = new TrayOpening(peers, Survey, options.TrayBytesMax, new Random(volume.GetHashCode()), time);
         Trays = new OpenTrays(volume, peers, opening);
@@ -50,6 +51,8 @@ internal sealed class SliceClient : ISliceStorage
     public SliceCache Cache { get; }
 
     public StorageSurvey Survey { get; }
+
+    public SliceHolds Holds { get; }
 
     public OpenTrays Trays { get; }
 
@@ -104,13 +107,8 @@ internal sealed class SliceClient : ISliceStorage
     public void Discard(ReadOnlySpan<SliceId> slices)
     {
         _owed.Forget(slices);
-        foreach (var slice in slices)
-        {
-            Written.Forget(slice);
-            Discarded?.Invoke(slice);
-        }
-
-        _discards.Note(slices);
+        foreach (var slice in slices) Written.Forget(slice);
+        if (!Holds.TryKeep(slices)) Free(slices);
     }
 
     /// <inheritdoc cref="SliceWrites.SkipToNextTray"/>
@@ -118,4 +116,10 @@ internal sealed class SliceClient : ISliceStorage
 
     /// <summary>Sends the discards whose delay is over.</summary>
     public Task SendDiscardsAsync(CancellationToken cancellation) => _discards.SendDueAsync(cancellation);
+
+    private void Free(ReadOnlySpan<SliceId> slices)
+    {
+        foreach (var slice in slices) Discarded?.Invoke(slice);
+        _discards.Note(slices);
+    }
 }

@@ -7,7 +7,8 @@ namespace Gateway.Replication.Owner.Replicas;
 /// <summary>
 /// Reads blocks of a slice from a node. Each slice has a preferred node, which then has the slice in memory. Another node is
 /// asked if this one is down, busy or slow, or has a bad copy. The bytes are checked against the checksum of the slice, and a
-/// bad copy is recorded so that it will be repaired. If the slice is spilled, its rows are the last source.
+/// bad copy is recorded so that it will be repaired. If the slice is spilled, its rows are the next source. The last
+/// is the backup from which the volume was restored.
 /// </summary>
 internal sealed class SliceFetch(
     VolumeEpoch volume,
@@ -31,6 +32,8 @@ internal sealed class SliceFetch(
 
     /// <summary>Called with a slice that is damaged, or on lost nodes, beyond repair. Must not block.</summary>
     public Action<SliceId> Lost { get; set; } = _ => { };
+
+    public IRestoredContent? Restored { get; init; }
 
     /// <summary>Fetches whole blocks. The caller must release the run.</summary>
     /// <param name="except">A node that is not asked, because its copy is to be replaced.</param>
@@ -90,7 +93,8 @@ internal sealed class SliceFetch(
                 ? await FetchCopyAsync(wanted, nodes, first, begun, cancellation)
                 : await new PieceFetch(_reads, owed, nodes, wanted.Slice, wanted.Except, cancellation)
                     .RunAsync(wanted.Start, wanted.Length);
-            if (run is not null) return (StoreOutcome.Ok, run);
+            var restored = run is null ? await FetchRestoredAsync(wanted, cancellation) : (Outcome: StoreOutcome.Ok, Run: run);
+            if (restored.Outcome != StoreOutcome.Damaged) return restored;
 
             var isSame = nodes == peers.Layout.NodesOf(wanted.Slice.Id);
             var isGone = NeedsLostNodes(nodes);
@@ -102,6 +106,17 @@ internal sealed class SliceFetch(
             if (isSame) await Task.Delay(RetryPause, time, cancellation);
             (nodes, begun) = (peers.Layout.NodesOf(wanted.Slice.Id), null);
         }
+    }
+
+    // Damaged if it is not there either. A backup that does not answer makes the client wait.
+    private async ValueTask<(StoreOutcome Outcome, CachedRun? Run)> FetchRestoredAsync(Wanted wanted, CancellationToken cancellation)
+    {
+        if (Restored is null || wanted.Slice.Id.Epoch >= peers.Record.RestoredBefore) return (StoreOutcome.Damaged, null);
+        var (outcome, content) = await Restored.ReadAsync(wanted.Slice, isBulk: !wanted.IsForReader, cancellation);
+        if (content is null) return (outcome, null);
+        var buffer = new RentedBuffer(wanted.Length);
+        content.AsMemory(wanted.Start, wanted.Length).CopyTo(buffer.Bytes);
+        return (StoreOutcome.Ok, new CachedRun(wanted.Slice.Id, wanted.Start, buffer.Payload));
     }
 
     private bool NeedsLostNodes(SliceNodes nodes) =>

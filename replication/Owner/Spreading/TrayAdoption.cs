@@ -32,7 +32,7 @@ internal sealed class TrayAdoption(RecoveredVolume recovered, VolumePeers peers,
         var first = checkpoints.Count == 0 ? default : checkpoints.Min(slice => TrayId.Of(slice.Id));
         var (adopted, isBlocked) = (new List<Tray>(), false);
         HashSet<SliceId>? ofStore = null;
-        foreach (var id in LiveTrays.ReadIds(rows).Where(id => id.BeganOnMembers && TrayRows.Find(rows, id) is null))
+        foreach (var id in LiveTrays.ReadIds(rows).Where(id => peers.Record.BeganOnMembers(id) && TrayRows.Find(rows, id) is null))
         {
             // Its age is unknown. It is older than the request to code it.
             var tray = new Tray(id, 0, [.. peers.Layout.DataNodes.Select(peer => Shard.FirstCopy(peer.Node))]);

@@ -25,6 +25,7 @@ internal sealed class Housekeeping(
         {
             await AskAllAsync(cancellation);
             if (period % PeriodsPerCheckpoint == 0) TryCheckpoint();
+            slices.Holds.Expire(slices.Space.IsNearlyFull);
             await slices.SendDiscardsAsync(cancellation);
             await timer.WaitForNextTickAsync(cancellation);
         }

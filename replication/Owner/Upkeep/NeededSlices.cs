@@ -5,7 +5,7 @@ using Gateway.Replication.Trays;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
-/// <summary>The slices that an entry refers to, or still may.</summary>
+/// <summary>The slices that an entry refers to, or still may, and those that a backup has yet to send.</summary>
 /// <remarks>Checks the written slices before the live ones, see <see cref="Replicas.WrittenSlices.Contains"/>.</remarks>
 internal static class NeededSlices
 {
@@ -13,7 +13,7 @@ internal static class NeededSlices
     {
         var written = tray.Epoch == volume.Identity.Epoch ? volume.Slices.Written.Of(tray) : [];
         using var snapshot = volume.Store.OpenSnapshot();
-        return [.. LiveTrays.ReadSlices(snapshot, tray).Union(written)];
+        return [.. LiveTrays.ReadSlices(snapshot, tray).Union(written).Union(volume.Slices.Holds.Of(tray))];
     }
 
     /// <summary>The next durable ones, in the order of their ids.</summary>
@@ -35,7 +35,7 @@ internal static class NeededSlices
         if (volume.Slices.Written.Contains(slice)) return true;
 
         using var snapshot = volume.Store.OpenSnapshot();
-        return SystemRows.TryFindLiveSlice(snapshot, slice, out _);
+        return SystemRows.TryFindLiveSlice(snapshot, slice, out _) || volume.Slices.Holds.Contains(slice);
     }
 
     private static ArraySegment<SliceRef> ReadLive(RecoveredVolume volume, SliceId after, int countMax)

@@ -20,7 +20,7 @@ internal sealed class Strays(RecoveredVolume recovered, VolumePeers peers)
         {
             var needed = NeededSlices.Of(recovered, parts.Key).Select(slice => slice.Id).ToHashSet();
             var areStrays = parts.ToLookup(stored => needed.Contains(Shard.Split(stored).Slice));
-            spare.AddRange(areStrays[false]);
+            spare.AddRange(areStrays[false].Where(stored => !recovered.Slices.Holds.Contains(Shard.Split(stored).Slice)));
             if (!areStrays[true].Any() || await FindProtectedAsync(parts.Key, needed, cancellation) is not { } tray) continue;
 
             // By the same row, so that no part counts as its own protection.
