@@ -7,7 +7,7 @@ public sealed partial class LayeringTests
     [TestCase("/Network", "Sockets Addresses Discovery")]
     [TestCase("/Identity", "Kerberos Users")]
     [TestCase("/Telemetry", "Audit Metrics")]
-    [TestCase("/Cluster", "Records Drills Reports Machines Alerts Domain Extraction Recovery")]
+    [TestCase("/Cluster", "Records Backups Drills Reports Machines Alerts Domain Extraction Recovery")]
     [TestCase("/Hosting", "Logging Nodes Serving Volumes Monitoring")]
     [TestCase("/Administration", "Importing Operations Api")]
     [TestCase("/Administration/Operations", "Accounts Addresses Machines Volumes History Quotas Grants Sharing Claims Monitoring")]
