@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using Gateway.Cli.Accounts;
+using Gateway.Cli.Backups;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Deployment;
 using Gateway.Cli.Files;
@@ -16,6 +17,8 @@ internal static class Commands
     {
         var (root, groups) = (new RootCommand("Nasgate: a shared drive that survives a dead machine"), Groups(environment));
         foreach (var command in groups.SelectMany(group => group.Commands)) root.Add(command);
+        var common = new CommonSettings();
+        root.Add(new BackupCommands(new Verbs(common, environment)).Backup(new BackupReaders(common, environment).All));
         var help = root.Options.OfType<HelpOption>().Single();
         help.Action = new Help(groups);
 

@@ -1,7 +1,9 @@
+using Gateway.Cluster.Backups;
 using Gateway.Cluster.Domain;
 using Gateway.Cluster.Machines.Disks;
 using Gateway.Cluster.Machines.Members;
 using Gateway.Cluster.Records;
+using Gateway.Cluster.Recovery;
 using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting.Serving;
@@ -34,6 +36,10 @@ internal sealed record GatewayParts(
     public required ClaimAccess ClaimAccess { get; init; }
 
     public required DomainParts Domain { get; init; }
+
+    public required RecordsKeeper Records { get; init; }
+
+    public required BackupKeeper Backups { get; init; }
 
     public GatewayOptions Options => Server.Options;
 

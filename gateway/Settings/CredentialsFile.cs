@@ -2,13 +2,13 @@ using Gateway.Replication.Control.Etcd;
 
 namespace Gateway.Settings;
 
-/// <summary>An etcd user and its password: one line <c>user:password</c> in a file that only its owner can read.</summary>
+/// <summary>A name and its secret, for etcd or S3: one line <c>user:password</c> in a file that only its owner can read.</summary>
 internal static class CredentialsFile
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <exception cref="StartException">The file cannot be read, is open to other users, or has another form.</exception>
-    public static EtcdCredentials Read(string path)
+    public static EtcdCredentials Read(string path, string form = "user:password")
     {
         try
         {
@@ -19,7 +19,7 @@ internal static class CredentialsFile
             var colon = text.IndexOf(':', StringComparison.Ordinal);
             return colon > 0 && colon < text.Length - 1 && !text.Contains('\n', StringComparison.Ordinal)
                 ? new EtcdCredentials(text[..colon], text[(colon + 1)..])
-                : throw new StartException($"{path} must contain one line, user:password");
+                : throw new StartException($"{path} must contain one line, {form}");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidDataException)
         {

@@ -11,8 +11,11 @@ public static class RecordsRow
     public static byte[]? Read(IVolumeStore store)
     {
         using var rows = store.OpenSnapshot();
-        return rows.TryGet(StoreKeys.Records, out var value) ? value.ToArray() : null;
+        return Read(rows);
     }
+
+    /// <inheritdoc cref="Read(IVolumeStore)"/>
+    public static byte[]? Read(IRowReader rows) => rows.TryGet(StoreKeys.Records, out var value) ? value.ToArray() : null;
 
     /// <summary>Full nodes accept it too, so that a revoked permission does not survive in the old copy.</summary>
     public static ValueTask<StoreOutcome> WriteAsync(IVolumeStore store, byte[] value, CancellationToken cancellation) =>

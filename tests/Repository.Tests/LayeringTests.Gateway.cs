@@ -7,10 +7,10 @@ public sealed partial class LayeringTests
     [TestCase("/Network", "Sockets Addresses Discovery")]
     [TestCase("/Identity", "Kerberos Users")]
     [TestCase("/Telemetry", "Audit Metrics")]
-    [TestCase("/Cluster", "Records Backups Drills Reports Machines Alerts Domain Extraction Recovery")]
+    [TestCase("/Cluster", "Records Drills Reports Machines Alerts Domain Extraction Recovery Backups")]
     [TestCase("/Hosting", "Logging Nodes Serving Volumes Monitoring")]
     [TestCase("/Administration", "Importing Operations Api")]
-    [TestCase("/Administration/Operations", "Accounts Addresses Machines Volumes History Quotas Grants Sharing Claims Monitoring")]
+    [TestCase("/Administration/Operations", "Accounts Addresses Machines Volumes History Quotas Grants Sharing Claims Backups Monitoring")]
     [TestCase("/Kubernetes", "Services Csi")]
     public void GatewayFolderUsesOnlyThoseBeforeIt(string below, string folders)
     {

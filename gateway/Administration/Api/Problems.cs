@@ -1,5 +1,7 @@
 using Gateway.Administration.Operations.Sharing;
+using Gateway.Cluster.Backups;
 using Gateway.Identity.Users;
+using Gateway.Replication.Backups;
 using Gateway.Replication.Control;
 using Gateway.Replication.Rows;
 using Microsoft.AspNetCore.Http;
@@ -33,6 +35,7 @@ internal static partial class Problems
             // Released behaviour: 409, whatever is wrong with a user, an id, a share or an export.
             UserException or SharingException => ApiException.Of((OperationException)error, 409),
             OperationException refusal => ApiException.Of(refusal),
+            BackupException failure => ApiException.Of(failure.ToOperation()),
             StartException => new ApiException(409, error.Message),
             ControlPlaneException or IOException => new ApiException(503, error.Message),
             LmdbException { IsDamage: true } =>

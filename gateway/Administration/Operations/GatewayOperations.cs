@@ -1,5 +1,6 @@
 using Gateway.Administration.Operations.Accounts;
 using Gateway.Administration.Operations.Addresses;
+using Gateway.Administration.Operations.Backups;
 using Gateway.Administration.Operations.Claims;
 using Gateway.Administration.Operations.Grants;
 using Gateway.Administration.Operations.History;
@@ -74,6 +75,8 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
     public DomainOperations Domain { get; } = new(gateway);
 
     public TokenOperations Tokens { get; } = new(gateway);
+
+    public BackupOperations Backups { get; } = new(gateway);
 
     public required InvitationOperations Invitations { get; init; }
 

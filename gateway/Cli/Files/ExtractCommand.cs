@@ -30,7 +30,9 @@ internal sealed class ExtractCommand(CommonSettings common)
     }
 
     /// <summary>The report of <c>extract</c> as text. The summary comes last, so that a long list does not hide it.</summary>
-    private static IEnumerable<string> Describe(ExtractReport report)
+    /// <param name="origin">Says which state the files have.</param>
+    /// <param name="advice">What to do if some are incomplete.</param>
+    public static IEnumerable<string> Describe(ExtractReport report, string origin, string advice)
     {
         foreach (var problem in report.Problems) yield return Describe(problem);
         if (report.ProblemCount > report.Problems.Count) yield return $"... and {report.ProblemCount - report.Problems.Count} more";
@@ -40,7 +42,7 @@ internal sealed class ExtractCommand(CommonSettings common)
             (report.Files, "file"), (report.Directories, "directory"),
             (report.SymbolicLinks, "symbolic link"), (report.HardLinks, "hard link"));
         yield return $"Copied to {report.Target}: {string.Join(", ", copied.Append(StatusTables.Size(report.Bytes)))}.";
-        yield return Invariant($"The last change that this node has is from {report.LastChange:u}. Other nodes may have later ones.");
+        yield return origin;
 
         var omitted = report.NotCopied;
         var lost = List(
@@ -56,7 +58,7 @@ internal sealed class ExtractCommand(CommonSettings common)
         }
 
         if (report.ProblemCount > 0) yield return $"INCOMPLETE: {Count(report.ProblemCount, "file")} not copied in full; see above.";
-        yield return report.Complete ? "No file is incomplete." : "If you have another node's directory, extract it too.";
+        yield return report.Complete ? "No file is incomplete." : advice;
     }
 
     private static string Describe(ExtractProblem problem) => problem.Missing is { } missing
@@ -82,7 +84,8 @@ internal sealed class ExtractCommand(CommonSettings common)
 
         // On another thread, because signals are handled only once the command waits.
         var report = await Task.Run(() => extractor.RunAsync(stop), stop);
-        Output.Write(parse.GetValue(common.Json), report, Describe(report));
+        var origin = Invariant($"The last change that this node has is from {report.LastChange:u}. Other nodes may have later ones.");
+        Output.Write(parse.GetValue(common.Json), report, Describe(report, origin, "If you have another node's directory, extract it too."));
         return report.Complete ? ExitCode.Success : ExitCode.Failure;
     }
 }

@@ -5,6 +5,7 @@ using Gateway.Administration.Api.Unversioned;
 using Gateway.Administration.Operations;
 using Gateway.Administration.Operations.Accounts;
 using Gateway.Administration.Operations.Machines;
+using Gateway.Cluster.Backups;
 using Gateway.Cluster.Domain;
 using Gateway.Cluster.Machines.Disks;
 using Gateway.Cluster.Machines.Members;
@@ -156,6 +157,8 @@ internal sealed class GatewayProcess
         _host.Add("address watch", stop => AddressWatch.StartAsync(
             Control(), addresses.Value, () => server.Value.Options.Listen, _loops, _logger, stop));
         var records = _host.Add("copy of the records", () => new RecordsKeeper(Control(), _secret, _options, _loops, _logger));
+        var backups = _host.Add("backups", () => new BackupKeeper(
+            new BackupSite(Control(), _secret, _options.Process.DataDirectory, _loops, _logger)));
         var reads = _host.Add("majority reads", stop => ReadsWatch.StartAsync(Control(), _loops, _logger, stop));
         var disks = _setup.DiskWatch ?? _host.Add("disk watch", WatchDisks);
         var volumes = _host.Add("volumes", () => new GatewayVolumes(
@@ -167,6 +170,7 @@ internal sealed class GatewayProcess
             ClusterReadsByMajority = () => reads.Value.IsByMajority,
             TryRaiseFormatAsync = (need, stop) => formats.Value.TryRaiseAsync(Control(), need, stop),
             Records = records.Value,
+            Backups = backups.Value,
         });
         return _host.Add("gateway", () => new GatewayParts(
             _secret, Control(), users.Value, server.Value, volumes.Value, settings.Value, gateways.Value, audit.Value, _time)
@@ -176,6 +180,8 @@ internal sealed class GatewayProcess
             Reads = reads.Value,
             Machines = machines.Value,
             Domain = domain.Value,
+            Records = records.Value,
+            Backups = backups.Value,
             ClaimAccess = claims.Value,
             Disks = _setup.Disks(),
             DiskWatch = disks.Value,

@@ -29,6 +29,9 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule DomainUnreachable = new(nameof(DomainUnreachable), Severity.Warning, TimeSpan.FromMinutes(5));
     public static readonly AlertRule KeysNotRotated = new(nameof(KeysNotRotated), Severity.Warning, TimeSpan.FromHours(1), true);
     public static readonly AlertRule BackgroundWorkFails = new(nameof(BackgroundWorkFails), Severity.Warning, TimeSpan.FromMinutes(5));
+    public static readonly AlertRule BackupLate = new(nameof(BackupLate), Severity.Warning, TimeSpan.FromMinutes(2));
+    public static readonly AlertRule BackupFails = new(nameof(BackupFails), Severity.Warning, TimeSpan.FromMinutes(1));
+    public static readonly AlertRule Rehearsal = new(nameof(Rehearsal), Severity.Warning, TimeSpan.Zero, true);
     public static readonly AlertRule LittleMemory = new(nameof(LittleMemory), Severity.Notice, TimeSpan.Zero);
     public static readonly AlertRule HistoryShortened = new(nameof(HistoryShortened), Severity.Notice, TimeSpan.Zero);
     public static readonly AlertRule ClockWentBack = new(nameof(ClockWentBack), Severity.Notice, TimeSpan.Zero);
@@ -38,9 +41,9 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule[] All =
     [
         NobodyServes, MachineCopied, TwoHistories, ContentUnreadable, DiskFails, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites,
-        EtcdMemberFails, Unreachable, LinkCut, Damage, RowsDamaged, LittleRoom, DirectoryMissing, Owed, ScrubOverdue, LittleMemory,
-        AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated, CertificateEnds, AuditNotShipped, BackgroundWorkFails,
-        HistoryShortened, ClockWentBack, OverQuota,
+        EtcdMemberFails, Unreachable, LinkCut, Damage, RowsDamaged, LittleRoom, BackupLate, BackupFails, Rehearsal, DirectoryMissing, Owed,
+        ScrubOverdue, LittleMemory, AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated, CertificateEnds, AuditNotShipped,
+        BackgroundWorkFails, HistoryShortened, ClockWentBack, OverQuota,
     ];
 
     /// <summary>The index of an alert's rule in <see cref="All"/>.</summary>

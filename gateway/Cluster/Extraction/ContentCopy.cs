@@ -1,5 +1,4 @@
 using Gateway.FileSystem.Tables;
-using Gateway.Replication.Offline;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
 using Microsoft.Win32.SafeHandles;
@@ -7,7 +6,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Gateway.Cluster.Extraction;
 
 /// <summary>Writes the extents of files. Ranges without an extent stay holes.</summary>
-internal sealed class ContentCopy(IRowReader rows, OfflineCopy source, ExtractReport report, CancellationToken stop)
+internal sealed class ContentCopy(IRowReader rows, SliceReading tryRead, ExtractReport report, CancellationToken stop)
 {
     private readonly byte[] _buffer = GC.AllocateUninitializedArray<byte>(SliceLimits.BytesMax);
 
@@ -61,7 +60,7 @@ internal sealed class ContentCopy(IRowReader rows, OfflineCopy source, ExtractRe
     private bool TryCopy(in Extent extent, int at, int count, SafeFileHandle file)
     {
         var bytes = _buffer.AsSpan(0, count);
-        if (!source.TryReadSlice(rows, extent.Slice, extent.SliceOffset + at, bytes)) return false;
+        if (!tryRead(extent.Slice, extent.SliceOffset + at, bytes)) return false;
 
         Write(file, bytes, extent.Start + at);
         return true;
@@ -73,3 +72,6 @@ internal sealed class ContentCopy(IRowReader rows, OfflineCopy source, ExtractRe
         report.Bytes += bytes.Length;
     }
 }
+
+/// <summary>Reads a range of a slice. False if it is missing or damaged.</summary>
+internal delegate bool SliceReading(SliceRef slice, int offset, Span<byte> destination);

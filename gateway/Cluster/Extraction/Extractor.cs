@@ -32,6 +32,36 @@ internal sealed class Extractor(string nodeDirectory, string targetDirectory, st
         }
     }
 
+    /// <summary>Runs a copy, flushes its target, and explains its failures.</summary>
+    public static async Task<ExtractReport> GuardAsync(string source, string target, Func<Task<ExtractReport>> copy)
+    {
+        try
+        {
+            var report = await copy();
+
+            // The scratch directory is gone by now, as this may take long and cannot be interrupted.
+            using var root = LocalFiles.OpenDirectory(target);
+            LocalFiles.Flush(root);
+            return report;
+        }
+        catch (Exception error)
+            when (error is DiskException { Fault: DiskFault.Full } || (error is IOException io && LocalFiles.IsFull(io)))
+        {
+            throw new OperationException(
+                ErrorCode.NoSpace,
+                $"no space left for {target}, which has only some of the files: extract to a larger disk, or in parts with --path");
+        }
+        catch (LmdbException error)
+        {
+            throw new IOException($"cannot keep scratch data in {target}: {error.Message}", error);
+        }
+        catch (Exception error) when (error is InvalidDataException or InvariantException)
+        {
+            throw new OperationException(
+                ErrorCode.DataLoss, $"{source} is inconsistent, or was written by a newer version: {error.Message}");
+        }
+    }
+
     private static OfflineNode Open(string directory) => Directory.Exists(directory)
         ? OfflineNode.TryOpen(directory)
             ?? throw new OperationException(ErrorCode.Conflict, $"{directory} is in use by a running node: stop it first")
@@ -45,31 +75,7 @@ internal sealed class Extractor(string nodeDirectory, string targetDirectory, st
         TargetDirectory.Check(_target, nodes.SelectMany(node => node.Value.Copies.Prepend(node.Key)));
         using var source = new OfflineCopy(directory, stop);
         foreach (var other in others) source.AddSlicesOf(other, stop);
-        try
-        {
-            var report = await new VolumeExtraction(source, directory, _target, path).RunAsync(stop);
-
-            // The scratch directory is gone by now, as this may take long and cannot be interrupted.
-            using var target = LocalFiles.OpenDirectory(_target);
-            LocalFiles.Flush(target);
-            return report;
-        }
-        catch (Exception error)
-            when (error is DiskException { Fault: DiskFault.Full } || (error is IOException io && LocalFiles.IsFull(io)))
-        {
-            throw new OperationException(
-                ErrorCode.NoSpace,
-                $"no space left for {_target}, which has only some of the files: extract to a larger disk, or in parts with --path");
-        }
-        catch (LmdbException error)
-        {
-            throw new IOException($"cannot keep scratch data in {_target}: {error.Message}", error);
-        }
-        catch (Exception error) when (error is InvalidDataException or InvariantException)
-        {
-            throw new OperationException(
-                ErrorCode.DataLoss, $"{directory} is inconsistent, or was written by a newer version: {error.Message}");
-        }
+        return await GuardAsync(directory, _target, () => new VolumeExtraction(source, directory, _target, path).RunAsync(stop));
     }
 
     /// <summary>Finds the copy to extract. Nodes know volumes by id only: the names are in the control plane.</summary>

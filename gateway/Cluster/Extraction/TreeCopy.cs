@@ -50,7 +50,7 @@ internal sealed class TreeCopy(IRowReader rows, byte[][] path, FileCopy files, M
             if (FileName.Check(path[depth]) != FileStatus.Ok || !InodeRows.TryGetLink(rows, directory, path[depth], out var link))
             {
                 var missing = string.Join('/', path[..(depth + 1)].Select(name => Encoding.UTF8.GetString(name)));
-                throw new OperationException(ErrorCode.NotFound, $"/{missing} does not exist in this node's copy of the volume");
+                throw new OperationException(ErrorCode.NotFound, $"/{missing} does not exist in this copy of the volume");
             }
 
             directory = link.Inode;

@@ -28,6 +28,16 @@ internal sealed class VolumeExtraction(OfflineCopy source, string directory, str
         }
     }
 
+    /// <param name="path">The file or directory of the volume to copy; null for all.</param>
+    public static void CopyFiles(
+        IRowReader rows, SliceReading tryRead, TargetDirectory target, string? path, ExtractReport report, CancellationToken stop)
+    {
+        var metadata = new MetadataCopy(rows, report.NotCopied);
+        var files = new FileCopy(rows, target.Scratch, new ContentCopy(rows, tryRead, report, stop), metadata, report);
+        var names = (path ?? "").Split('/').Where(name => name is not ("" or ".")).Select(name => Encoding.UTF8.GetBytes(name));
+        new TreeCopy(rows, [.. names], files, metadata, report).Run(target.Root, stop);
+    }
+
     private async Task<ExtractReport> CopyAsync(LmdbRowStore store, TargetDirectory target, CancellationToken stop)
     {
         var isRebuilt = await source.RebuildAsync(store, stop);
@@ -35,10 +45,7 @@ internal sealed class VolumeExtraction(OfflineCopy source, string directory, str
         if (!isRebuilt || !InodeRows.TryGet(rows, InodeId.RootInode, out _)) throw NoFiles(isRebuilt);
 
         var report = BeginReport(rows);
-        var metadata = new MetadataCopy(rows, report.NotCopied);
-        var files = new FileCopy(rows, target.Scratch, new ContentCopy(rows, source, report, stop), metadata, report);
-        var names = (path ?? "").Split('/').Where(name => name is not ("" or ".")).Select(name => Encoding.UTF8.GetBytes(name));
-        new TreeCopy(rows, [.. names], files, metadata, report).Run(target.Root, stop);
+        CopyFiles(rows, (slice, offset, bytes) => source.TryReadSlice(rows, slice, offset, bytes), target, path, report, stop);
         if (report.ProblemCount > 0 && TrayRows.ReadAll(rows).Any())
             report.Warnings.Add("The volume is spread, so no node has all content. Name the directories of other nodes with --with.");
         else if (!source.HasSlices && report.ProblemCount > 0)

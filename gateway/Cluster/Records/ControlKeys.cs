@@ -13,6 +13,9 @@ internal static class ControlKeys
     public const string Machines = "machines/";
     public const string Certificates = "certificates/";
     public const string Invitations = "invitations";
+    public const string Backups = "backups";
+    public const string BackedUp = "backed-up/";
+    public const string Restored = "restored";
 
     /// <summary>A key of a later version. To drop it could widen somebody's access, and it may hold a secret.</summary>
     private static readonly ControlKey Unknown = new("", Lasting);
@@ -37,6 +40,8 @@ internal static class ControlKeys
             Check = one => RetiredIds.Parse(one.Value.Json, hasUsers: true),
         },
         new(AddressRecord.Key, Lasting) { Check = one => AddressRecords.Read(one.Value, one.Source) },
+        new(Backups, Lasting),
+        new(Restored, Lasting),
         new(ClaimAccessRecord.Key, Lasting) { Check = one => ClaimAccessRecord.Read(one.Value, one.Source) },
 
         // PublicValues says which parts of these three are of use without the secret.
@@ -58,6 +63,7 @@ internal static class ControlKeys
         new(Invitations, OfMachines),
 
         new(VersionRecord.Prefix, Transient),
+        new(BackedUp, Transient),
         new("placement/", Transient),
         new("probe", Transient),
 

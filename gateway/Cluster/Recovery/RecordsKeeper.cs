@@ -14,6 +14,8 @@ namespace Gateway.Cluster.Recovery;
 /// <remarks>Any thread. One watch serves all volumes. Each volume has its own loop, because one may wait for its nodes.</remarks>
 internal sealed class RecordsKeeper : IAsyncDisposable
 {
+    private static readonly TimeSpan FlushWaitMax = TimeSpan.FromSeconds(30);
+
     private readonly ConcurrentDictionary<string, RecordsLoop> _volumes = new();
     private readonly IControlPlane _control;
     private readonly RecordsSeal _seal;
@@ -50,6 +52,9 @@ internal sealed class RecordsKeeper : IAsyncDisposable
             Log.RecordsNotSaved(_logger, volume, "the gateway is stopping. The next owner saves the last change");
         await loop.DisposeAsync();
     }
+
+    /// <summary>Completes when the volume has the present records. False if that takes long, or the volume is not served here.</summary>
+    public async Task<bool> FlushAsync(string volume) => _volumes.TryGetValue(volume, out var loop) && await loop.FinishAsync(FlushWaitMax);
 
     public ValueTask DisposeAsync() => _watch.DisposeAsync();
 

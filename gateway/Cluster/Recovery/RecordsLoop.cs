@@ -19,7 +19,7 @@ internal sealed class RecordsLoop : IAsyncDisposable
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly BackgroundLoop _loop;
-    private volatile TaskCompletionSource? _finished;
+    private TaskCompletionSource? _finished;
 
     /// <param name="save">Returns how long the next save is to wait, or null if it has failed and is to be called again.</param>
     public RecordsLoop(string volume, Func<CancellationToken, Task<TimeSpan?>> save, BackgroundLoops loops)
@@ -30,17 +30,18 @@ internal sealed class RecordsLoop : IAsyncDisposable
             RetryMax = RetryDelay,
             IsExpected = error => error is LmdbException,
         };
-        var (savedAt, rest) = (0L, TimeSpan.Zero);
+        var (savedAt, rest, waiting) = (0L, TimeSpan.Zero, new List<TaskCompletionSource>());
         _loop.Start(
             async stop =>
             {
-                var finished = _finished;
+                if (Interlocked.Exchange(ref _finished, null) is { } finished) waiting.Add(finished);
                 var left = rest == TimeSpan.Zero ? rest : rest - loops.Time.GetElapsedTime(savedAt);
-                if (finished is null && left > TimeSpan.Zero) return left;
+                if (waiting.Count == 0 && left > TimeSpan.Zero) return left;
                 if (await save(stop) is not { } next) return RetryDelay;
 
                 (savedAt, rest) = (loops.Time.GetTimestamp(), next);
-                finished?.TrySetResult();
+                waiting.ForEach(one => one.TrySetResult());
+                waiting.Clear();
                 return Timeout.InfiniteTimeSpan;
             },
             Timeout.InfiniteTimeSpan);
@@ -58,10 +59,11 @@ internal sealed class RecordsLoop : IAsyncDisposable
     /// <summary>Saves once more, because the watch may not have reported the last change yet. False if the time is up first.</summary>
     public async Task<bool> FinishAsync(TimeSpan waitMax)
     {
-        _finished = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var finished = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        finished = Interlocked.CompareExchange(ref _finished, finished, null) ?? finished;
         Wake();
-        await _finished.Task.WaitAsync(waitMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return _finished.Task.IsCompleted;
+        await finished.Task.WaitAsync(waitMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return finished.Task.IsCompleted;
     }
 
     public ValueTask DisposeAsync() => _loop.DisposeAsync();

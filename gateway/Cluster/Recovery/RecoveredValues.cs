@@ -92,6 +92,9 @@ internal sealed class RecoveredValues(RecoveryPlan plan, Guid cluster, Guid? for
         var record = merged.Find(ClusterRecord.Key) is { } known
             ? ClusterJson.Read(ClusterRecord.Key, known, ClusterJson.Default.ClusterRecord) with { Cluster = cluster }
             : new ClusterRecord { Format = ClusterRecord.FormatNow, Cluster = cluster };
+
+        // The recovery key and the credentials were sealed with the old secret.
+        if (merged.All.ContainsKey(ControlKeys.Backups)) values = values.With(ControlKeys.Backups, "{}");
         return values.With(PublicValues.AdministrationOf(merged)).With(PublicValues.DomainOf(merged))
             .With(ClusterRecord.Key, ClusterJson.Write(record, ClusterJson.Default.ClusterRecord));
     }

@@ -1,4 +1,5 @@
 using Gateway.Cluster.Alerts;
+using Gateway.Cluster.Backups;
 using Gateway.Cluster.Reports;
 using Gateway.FileSystem.Tables;
 using Gateway.Hosting.Serving;
@@ -35,7 +36,8 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         var failed = gateway.DiskWatch.Failed;
         var restated = MachineAlerts.Restate(FindByRules(volumes), survey)
             .Select(alert => DiskAlerts.Restate(alert, survey.View, own, failed));
-        return [.. restated, .. DiskAlerts.Find(survey.View, gateway.Options.Name, failed), .. domain, .. loops];
+        var backups = BackupAlerts.Find(gateway.Backups, gateway.Time.GetUtcNow());
+        return [.. restated, .. DiskAlerts.Find(survey.View, gateway.Options.Name, failed), .. domain, .. backups, .. loops];
     }
 
     private List<Alert> FindByRules(IEnumerable<VolumeReport> volumes)

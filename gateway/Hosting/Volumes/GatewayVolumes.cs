@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using Gateway.Cluster.Backups;
 using Gateway.Cluster.Machines.Disks;
 using Gateway.Cluster.Machines.Members;
 using Gateway.Cluster.Records;
@@ -124,6 +125,8 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     /// <summary>Copies the control plane into the volumes that are served here.</summary>
     public RecordsKeeper? Records { private get; init; }
 
+    public BackupKeeper? Backups { private get; init; }
+
     public VolumeLifecycle? Find(string volume) => _lifecycles.GetValueOrDefault(volume);
 
     /// <exception cref="OperationException">The volume does not exist, or this gateway has not opened it yet.</exception>
@@ -210,8 +213,9 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
 
         _rows.Adopt(volume, record.VolumeId, (await _deleted.ListAsync(cancellation)).Any(deleted => deleted.Name == volume));
         var service = new ServedVolume(volume, _server, _address);
+        IVolumeServer server = Records is null ? service : new RecordedVolume(volume, service, Records);
         var lifecycle = new VolumeLifecycle(
-            OptionsOf(volume, record.VolumeId, nodes), _control, Records is null ? service : new RecordedVolume(volume, service, Records),
+            OptionsOf(volume, record.VolumeId, nodes), _control, Backups?.Wrap(volume, server) ?? server,
             _time, new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), _loggers);
         _lifecycles[volume] = lifecycle;
         _server.Declare(volume, client => Places.IsElsewhere(lifecycle.Status, client));
@@ -296,6 +300,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
                 ShortLease = _options.Id is null ? null : new(),
                 Activity = _activity,
                 SpillAfter = _options.SpillAfter,
+                Restored = Backups?.Restored.ContentOf(id),
                 RowsDirectory = _rows.Of(id),
                 Rows = _options.Memory.ForRows(_lifecycles.Count),
                 SliceCacheBytes = () => _options.Memory.CachedBytes(_lifecycles.Count, IndexMemory.Shared.Bytes),

@@ -63,6 +63,7 @@ public sealed class UpgradeTests : IAsyncDisposable
     [TestCase("4e11559", 5)]
     [TestCase("8dbc575", 6)]
     [TestCase("124b359", 7)]
+    [TestCase("ebe1802c", 8)]
     public async Task The_later_formats_open_too(string commit, int format)
     {
         Directory.Delete(_directory, recursive: true);

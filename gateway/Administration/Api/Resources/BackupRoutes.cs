@@ -1,0 +1,38 @@
+using Gateway.Administration.Api.Transport;
+using Gateway.Administration.Operations.Backups;
+using Gateway.Identity.Users;
+
+namespace Gateway.Administration.Api.Resources;
+
+/// <summary>Backups. The recovery key opens every file and password, so only administrators choose a place or see the key.</summary>
+internal static class BackupRoutes
+{
+    public static IEnumerable<Route> All =>
+    [
+        new Route("GET backups", Role.Viewer, "backup list", "List the backups, and how far they are").Answers(ListAsync),
+        new Route("POST backups", Role.Administrator, "backup add", "Back up all volumes to a directory or bucket")
+            .Answers<NewBackup, AddedBackup>(AddAsync),
+        new Route("PATCH backups/{name}", Role.Administrator, "backup set", "Change the settings of a backup")
+            .Does<BackupSettings>((call, settings) => call.Operations.Backups.ChangeAsync(call["name"], settings, call.Aborted)),
+        new Route("DELETE backups/{name}", Role.Administrator, "backup remove", "Stop writing to a backup. Its objects stay")
+            .Does(call => call.Operations.Backups.RemoveAsync(call["name"], call.Aborted)),
+        new Route("GET recovery-key", Role.Administrator, "backup key", "Get the key of all backups") { IsAudited = true }
+            .Answers(call => call.Operations.Backups.GetKeyAsync(call.Aborted)),
+        new Route("POST volumes/{volume}/backups/{name}/sync", Role.Operator, "backup sync", "Wait until the backup has all changes")
+            .AtOwner().Answers(call => call.Operations.Backups.SyncAsync(call["name"], call["volume"], call.Aborted)),
+        new Route("POST volumes/{volume}/backups/{name}/verify?all", Role.Operator, "backup verify", "Check the backup now").AtOwner()
+            .Answers(call => call.Operations.Backups.VerifyAsync(call["name"], call["volume"], call.Read("all", false), call.Aborted)),
+        new Route("POST resume", Role.Administrator, "backup resume", "Make a restored site the real one")
+            .Does(call => call.Operations.Backups.ResumeAsync(call.Aborted)),
+    ];
+
+    private static async Task<Gathered<BackupReport>> ListAsync(ApiCall call) =>
+        (await call.GatherAsync(call.Operations.Backups.List())).Arrange(BackupReport.Merge);
+
+    private static async Task<AddedBackup> AddAsync(ApiCall call, NewBackup asked)
+    {
+        var added = await call.Operations.Backups.AddAsync(asked, call.Aborted);
+        call.Subject = $"{added.Backup.Name} at {added.Backup.Location}";
+        return added;
+    }
+}

@@ -1,0 +1,177 @@
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using Gateway.Cluster.Backups;
+using Gateway.Cluster.Records;
+using Gateway.FileSystem;
+using Gateway.Hosting;
+using Gateway.Replication.Backups;
+using Gateway.Replication.Control;
+
+namespace Gateway.Administration.Operations.Backups;
+
+/// <summary>Adds, changes and removes backups, and has the owner of a volume send or check one now.</summary>
+internal sealed partial class BackupOperations(GatewayParts gateway)
+{
+    private const int DamagedShown = 20;
+
+    private readonly StoredRecord<BackupsRecord> _record = BackupsRecord.In(gateway.Control);
+
+    private BackupKeeper Keeper => gateway.Backups;
+
+    private BackupSite Site => Keeper.Site;
+
+    /// <summary>With the volumes that are served here.</summary>
+    public List<BackupReport> List() => [.. Keeper.Backups.Select(Describe)];
+
+    /// <summary>Tests the place, and begins a backup there or takes over the one that it has.</summary>
+    public async Task<AddedBackup> AddAsync(NewBackup asked, CancellationToken cancellation)
+    {
+        if (await RestoredRecord.In(gateway.Control).FindAsync(cancellation) is { Withheld: not null })
+            throw OperationException.Conflict("this site is a rehearsal of a restore", "run nasgate backup resume first");
+        var entry = asked.ApplyTo(new BackupEntry(NameOf(asked), Guid.Empty, new BackupPlace(asked.Location), gateway.Time.GetUtcNow()));
+        RequireRoom(await _record.FindAsync(cancellation) ?? new(), entry);
+        await gateway.Formats.RequireAsync(BackupsRecord.Need, cancellation);
+        var target = entry.Place.Open(entry.LockFor(), gateway.Time);
+        using var owned = target as IDisposable;
+        if (!entry.Place.IsBucket()) RequireDirectory(target.Location);
+        await TargetProbe.RunAsync(target, entry.LockSeconds > 0, cancellation);
+
+        // The key is durable before anything is written with it.
+        await gateway.Formats.RaiseAsync(gateway.Control, BackupsRecord.Need, cancellation);
+        var sealedKey = Site.Seal.SealSetting(RecoveryKey.Create().Reveal());
+        var key = KeyOf(await _record.ChangeAsync(
+            known => known?.RecoveryKey is null ? new BackupsRecord { RecoveryKey = sealedKey } : known, cancellation));
+        var backup = await Backup.TryOpenAsync(target, key, cancellation) ?? await CreateAsync(target, key, cancellation);
+        entry = entry with { Id = backup.Id, Place = entry.Place.Seal(Site.Seal), Turn = await backup.FindNextTurnAsync(cancellation) };
+        await ChangeAsync(known => RequireRoom(known, entry) with { Backups = known.Backups.Add(entry) }, cancellation);
+        return new AddedBackup(Describe(entry), key.Reveal());
+    }
+
+    public async Task ChangeAsync(string name, BackupSettings settings, CancellationToken cancellation)
+    {
+        var before = await FindAsync(name, cancellation);
+        var open = before with { Place = before.Place.Unseal(Site.Seal) };
+        var after = settings.ApplyTo(open);
+        if (after.Place != open.Place || after.LockSeconds > before.LockSeconds) await TestAsync(after, cancellation);
+        var place = after.Place == open.Place ? before.Place : after.Place.Seal(Site.Seal);
+        await ChangeAsync(known => known.Change(before.Id, now => settings.ApplyTo(now) with { Place = place }), cancellation);
+    }
+
+    /// <summary>Deletes no object.</summary>
+    public async Task RemoveAsync(string name, CancellationToken cancellation)
+    {
+        var id = (await FindAsync(name, cancellation)).Id;
+        await ChangeAsync(known => known with { Backups = known.Backups.RemoveAll(backup => backup.Id == id) }, cancellation);
+        foreach (var key in (await gateway.Control.ListAsync(BackedUpRecord.PrefixOf(id), cancellation)).Values.Keys)
+            await gateway.Control.DeleteAsync(key, cancellation);
+    }
+
+    public async Task<RecoveryKeyReport> GetKeyAsync(CancellationToken cancellation) => new(KeyOf(await _record.FindAsync(cancellation)).Reveal());
+
+    /// <summary>Flushes buffered writes and the cluster's records, and waits for a whole point with them.</summary>
+    public async Task<BackupProgress> SyncAsync(string name, string volume, CancellationToken cancellation)
+    {
+        var run = await FindRunAsync(name, volume, cancellation);
+        var isFlushed = gateway.Server.Find(volume) is { } tree && await tree.FlushAsync() == FileStatus.Ok;
+        if (!isFlushed || !await gateway.Records.FlushAsync(volume))
+            throw new OperationException(ErrorCode.Unavailable, $"volume {volume} cannot store its last changes now", "see nasgate status");
+        await AwaitAsync(run.SyncAsync(), volume, cancellation);
+        return run.Progress;
+    }
+
+    /// <param name="all">Reads every pack of the present chain, and not only the share of a day.</param>
+    public async Task<BackupCheckReport> VerifyAsync(string name, string volume, bool all, CancellationToken cancellation)
+    {
+        var checking = (await FindRunAsync(name, volume, cancellation)).CheckAsync(all ? CheckDepth.All : CheckDepth.Rows);
+        await AwaitAsync(checking, volume, cancellation);
+        var found = await checking;
+        return new BackupCheckReport(
+            volume, found.StoredBytes, found.ReadBytes, found.HasRebuilt, found.Damaged.Count, [.. found.Damaged.Take(DamagedShown).Select(id => $"{id}")]);
+    }
+
+    public async Task ResumeAsync(CancellationToken cancellation)
+    {
+        if (!await Rehearsals.ResumeAsync(gateway.Control, cancellation))
+            throw OperationException.Conflict("this site was not restored from a backup, or is resumed already");
+        await Keeper.ReadAsync(cancellation);
+    }
+
+    private static async Task AwaitAsync(Task work, string volume, CancellationToken cancellation)
+    {
+        try
+        {
+            await work.WaitAsync(cancellation);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            throw new OperationException(ErrorCode.Unavailable, $"volume {volume} has moved, or its backup was changed", "try again");
+        }
+    }
+
+    private static string NameOf(NewBackup asked)
+    {
+        var name = asked.Name ?? asked.Location.TrimEnd('/').Split('/')[^1].ToLowerInvariant();
+        return NameForm().IsMatch(name) ? name
+            : asked.Name is null ? "backup"
+            : throw OperationException.Invalid("the name of a backup has 1 to 32 small letters, digits, hyphens and underscores");
+    }
+
+    private static BackupsRecord RequireRoom(BackupsRecord record, BackupEntry added)
+    {
+        if (record.Backups.Find(backup => backup.Id == added.Id) is { } same)
+            throw OperationException.Conflict($"{added.Place} has the backup {same.Name}, or a copy of it", "remove that one first");
+        if (record.Backups.Exists(backup => backup.Name == added.Name))
+            throw OperationException.AlreadyExists("backup", added.Name, "give the new one another --name");
+        return record.Backups.Count < BackupsRecord.BackupsMax ? record : throw OperationException.LimitExceeded(BackupsRecord.BackupsMax, "backups");
+    }
+
+    // The cleaning deletes only names of its own, but a mistyped location should not get a marker among other files.
+    private static async Task<Backup> CreateAsync(IBackupTarget target, RecoveryKey key, CancellationToken cancellation) =>
+        await target.ListAsync("", "", cancellation).AnyAsync(stored => !stored.Name.StartsWith("probe/", StringComparison.Ordinal), cancellation)
+            ? throw OperationException.Conflict($"{target.Location} has other files", $"name a new place, such as {target.Location.TrimEnd('/')}/nasgate")
+            : await Backup.CreateAsync(target, key, new Guid(RandomNumberGenerator.GetBytes(16)), cancellation);
+
+    [GeneratedRegex(@"\A[a-z0-9][a-z0-9_-]{0,31}\z")]
+    private static partial Regex NameForm();
+
+    // Only the last level is created, so a mistyped mount point is not.
+    private void RequireDirectory(string path)
+    {
+        if ($"{path}/".StartsWith($"{Path.TrimEndingDirectorySeparator(Site.Data)}/", StringComparison.Ordinal))
+            throw OperationException.Invalid($"{path} is inside the data directory, and would be lost with it");
+        if (Path.GetDirectoryName(path) is not { } parent || !Directory.Exists(parent))
+            throw new OperationException(ErrorCode.NotFound, $"the directory above {path} does not exist", "mount the disk first");
+    }
+
+    private async Task TestAsync(BackupEntry entry, CancellationToken cancellation)
+    {
+        var target = entry.Place.Open(entry.LockFor(), gateway.Time);
+        using var owned = target as IDisposable;
+        if ((await Backup.OpenAsync(target, KeyOf(await _record.FindAsync(cancellation)), cancellation)).Id != entry.Id)
+            throw OperationException.Conflict($"{target.Location} has another backup there");
+        await TargetProbe.RunAsync(target, entry.LockSeconds > 0, cancellation);
+    }
+
+    private RecoveryKey KeyOf(BackupsRecord? record) => record?.RecoveryKey is { } key
+        ? RecoveryKey.Parse(Site.Seal.OpenSetting(key))
+        : throw new OperationException(ErrorCode.NotFound, "there is no backup, and so no recovery key", "run nasgate backup add");
+
+    private BackupReport Describe(BackupEntry backup) =>
+        BackupReport.Of(backup, Keeper.ProgressOf(backup), gateway.Volumes.Lifecycles.Select(one => one.Volume));
+
+    private async Task ChangeAsync(Func<BackupsRecord, BackupsRecord> change, CancellationToken cancellation)
+    {
+        await _record.ChangeAsync(known => change(known ?? new()), cancellation);
+        await Keeper.ReadAsync(cancellation);
+    }
+
+    private async Task<BackupEntry> FindAsync(string name, CancellationToken cancellation)
+    {
+        await Keeper.ReadAsync(cancellation);
+        return Keeper.Backups.Find(backup => backup.Name == name) ?? throw OperationException.NotFound("backup", name);
+    }
+
+    private async Task<BackupRun> FindRunAsync(string name, string volume, CancellationToken cancellation) =>
+        Keeper.Find(await FindAsync(name, cancellation), volume)
+        ?? throw OtherOwner.Of(volume, (await gateway.Volumes.RequireAsync(volume, cancellation)).Status);
+}

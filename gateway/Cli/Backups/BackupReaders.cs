@@ -1,0 +1,148 @@
+using System.CommandLine;
+using Gateway.Cli.Calls;
+using Gateway.Cli.Files;
+using Gateway.Cli.Printing;
+using Gateway.Cluster.Backups;
+using Gateway.Replication;
+using Gateway.Replication.Backups;
+using Gateway.Settings;
+using Spectre.Console;
+
+namespace Gateway.Cli.Backups;
+
+/// <summary>The commands under <c>backup</c> that need only the location and the recovery key. They never write to a backup.</summary>
+internal sealed class BackupReaders(CommonSettings common, Func<string, string?> environment)
+{
+    private readonly PlaceOptions _place = new();
+    private readonly Argument<string> _target = Verbs.Argument("TARGET", "a new or empty directory for the files");
+    private readonly Option<string?> _keyFile = Verbs.Option<string?>("--key-file", "a file with the recovery key; otherwise it is asked for", "FILE");
+    private readonly Option<long?> _at = ValueOptions.Time("--at", "the last state up to this time, instead of the latest");
+    private readonly Option<string?> _volume = Verbs.Option<string?>("--volume", "only this volume", "NAME");
+    private readonly Option<bool> _partial = Verbs.Option<bool>("--partial", "accept a state whose content was not all sent");
+    private readonly Option<string?> _path = Verbs.Option<string?>("--path", "copy only this directory or file of the volume", "PATH");
+    private readonly Option<int?> _nodes = ValueOptions.Count("--nodes", "the number of nodes, as for up; 3 by default");
+    private readonly Option<bool> _newSecret = Verbs.Option<bool>("--new-secret", "after a break-in: drop the secret, passwords and tokens");
+    private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
+
+    private delegate Task<int> Reading(ParseResult parse, Opened opened, CancellationToken stop);
+
+    public IEnumerable<Command> All =>
+    [
+        Make("points", "List the times that a backup can restore", [common.UnusedData], _ => { }, ListAsync),
+        Make("extract", "Copy files out of a backup", [_target, _path, _partial, common.UnusedData], _ => { }, ExtractAsync),
+        Make(
+            "restore", "Make an empty directory the data directory of a backed-up cluster",
+            [common.Data.Option, common.Config, _partial, _nodes, _newSecret, _yes], CheckRestore, RestoreAsync),
+    ];
+
+    private static IEnumerable<string> Describe(RestoreReport report, int nodes)
+    {
+        foreach (var warning in report.Warnings) yield return $"Warning: {warning}";
+        foreach (var volume in report.Volumes) yield return $"Restored the volume {volume.Volume} as of {BackupText.Time(volume.Time)}.";
+        var data = $"--data {ShellWord.Quote(report.Data)}";
+        yield return $"Start it: nasgate up {data}{(nodes == 3 ? "" : $" --nodes {nodes}")}";
+        yield return "Clients can work at once. The backup must stay reachable until the content is copied back.";
+        yield return $"The site is a rehearsal, and is not backed up, until you run: nasgate backup resume {data}";
+    }
+
+    /// <param name="check">Refuses a request before the key is asked for.</param>
+    private Command Make(string name, string description, Symbol[] symbols, Action<ParseResult> check, Reading read)
+    {
+        var command = new Command(name, description) { _place.Location };
+        foreach (var argument in symbols.OfType<Argument>()) command.Add(argument);
+        foreach (var option in (Option[])[_keyFile, _at, _volume, .. symbols.OfType<Option>(), .. _place.Options, common.Json]) command.Add(option);
+
+        // On another thread, because signals are handled only once the command waits.
+        command.SetAction((parse, stop) => Task.Run(() => RunAsync(parse, check, read, stop), stop));
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult parse, Action<ParseResult> check, Reading read, CancellationToken stop)
+    {
+        var place = _place.Read(parse);
+        var target = place.Open(null, BootTimeProvider.Instance);
+        using var owned = target as IDisposable;
+        check(parse);
+        try
+        {
+            var key = RecoveryKey.Parse(await Task.Run(() => ReadKey(parse), stop).WaitAsync(stop));
+            var at = parse.GetValue(_at) is { } second ? DateTimeOffset.FromUnixTimeSeconds(second) : (DateTimeOffset?)null;
+            var isPartial = parse.CommandResult.Command.Options.Contains(_partial) && parse.GetValue(_partial);
+            var choice = new PointChoice(at, parse.GetValue(_volume), isPartial);
+            return await read(parse, new Opened(await Backup.OpenAsync(target, key, stop), place, key, choice), stop);
+        }
+        catch (BackupException error)
+        {
+            throw error.ToOperation();
+        }
+    }
+
+    private string ReadKey(ParseResult parse)
+    {
+        try
+        {
+            return parse.GetValue(_keyFile) is { } file ? WrittenText.ReadFile(file)
+                : Console.IsInputRedirected ? Console.In.ReadLine() ?? throw new SettingException("the recovery key is missing: give --key-file")
+                : Terminal.OpenForPrompts().Prompt(new TextPrompt<string>("Recovery key:"));
+        }
+        catch (InvalidDataException error)
+        {
+            throw new SettingException($"--key-file: {error.Message}");
+        }
+    }
+
+    private async Task<int> ListAsync(ParseResult parse, Opened opened, CancellationToken stop)
+    {
+        var volumes = await opened.Choice.ListAsync(opened.Backup, stop);
+        var spans = (
+            from search in volumes.OrderBy(search => search.Head.Volume, StringComparer.Ordinal)
+            from chain in search.Chains
+            select new PointSpan(
+                search.Head.Volume, search.Backup.Volume, chain.WholeFrom ?? chain.Began, chain.WholeTo ?? chain.Began, chain.WholeTo is not null))
+            .ToList();
+
+        // Rounded up, so that --at finds the point by the printed time.
+        Output.Write(parse.GetValue(common.Json), spans, volumes.SelectMany(search => search.Warnings).Select(line => $"Warning: {line}").Concat(
+            spans.Select(span => $"{span.Volume}: {BackupText.Time(span.From.AddSeconds(1))} to {BackupText.Time(span.To.AddSeconds(1))}"
+                + (span.IsWhole ? "" : ", only with --partial"))));
+        return ExitCode.Success;
+    }
+
+    private async Task<int> ExtractAsync(ParseResult parse, Opened opened, CancellationToken stop)
+    {
+        if (parse.GetRequiredValue(_target) is not [_, ..] target) throw new SettingException("TARGET must not be empty");
+        var report = await new BackupExtraction(opened.Backup, opened.Choice, target, parse.GetValue(_path)).RunAsync(stop);
+        var origin = $"The files are as of {BackupText.Time(report.LastChange)}.";
+        Output.Write(parse.GetValue(common.Json), report, ExtractCommand.Describe(report, origin, "Try another time with --at."));
+        return report.Complete ? ExitCode.Success : ExitCode.Failure;
+    }
+
+    private string FindData(ParseResult parse) => new Deployment.RecoveryFiles(common).FindData(parse, common.OpenSources(parse, environment));
+
+    private void CheckRestore(ParseResult parse)
+    {
+        if (parse.GetValue(_nodes) is not (null or 1 or 3 or 5 or 7)) throw new SettingException("--nodes must be an odd number from 1 to 7");
+        BackupRestore.RequireEmpty(FindData(parse));
+        const string question = "With a new secret, users need new passwords, and tokens, backups and the domain must be set up again. Go on?";
+        if (parse.GetValue(_newSecret) && !parse.GetValue(_yes) && !Consent.Ask(question, Console.In, Console.Error))
+            throw new SettingException("nothing was changed; --yes does it without asking", ErrorCode.Conflict);
+    }
+
+    private async Task<int> RestoreAsync(ParseResult parse, Opened opened, CancellationToken stop)
+    {
+        var restore = new BackupRestore(opened.Backup, opened.Place, opened.Key, FindData(parse), BootTimeProvider.Instance)
+        {
+            Choice = opened.Choice,
+            Nodes = parse.GetValue(_nodes) ?? 3,
+            HasNewSecret = parse.GetValue(_newSecret),
+        };
+        var report = await restore.RunAsync(stop);
+        Output.Write(parse.GetValue(common.Json), report, Describe(report, restore.Nodes));
+        return ExitCode.Success;
+    }
+
+    private sealed record Opened(Backup Backup, BackupPlace Place, RecoveryKey Key, PointChoice Choice);
+
+    /// <summary>Times between which a volume has a point for each minute with changes.</summary>
+    private sealed record PointSpan(string Volume, Guid VolumeId, DateTimeOffset From, DateTimeOffset To, bool IsWhole);
+}

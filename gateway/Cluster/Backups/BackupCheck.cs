@@ -1,0 +1,98 @@
+using Gateway.Replication.Backups;
+
+namespace Gateway.Cluster.Backups;
+
+/// <summary>The daily work at the target of one volume: deletes what has expired, renews locks, and looks for damage.</summary>
+/// <param name="scratch">A directory that it may create and delete.</param>
+internal sealed class BackupCheck(VolumeBackup backup, BackupEntry entry, string scratch, TimeProvider time)
+{
+    public static readonly TimeSpan Period = TimeSpan.FromDays(1);
+    private static readonly TimeSpan RebuildPeriod = TimeSpan.FromDays(7);
+
+    /// <summary>Rows and catalog of the rebuild, with a margin.</summary>
+    private const int ScratchBytesPerRow = 512;
+
+    /// <summary>A time in the future is from a clock that was wrong.</summary>
+    public static bool IsDue(DateTimeOffset? last, TimeSpan period, DateTimeOffset now) => !(now - last < period) || last > now;
+
+    /// <summary>Two days early, because it is asked only daily.</summary>
+    public static bool AreLocksDue(UpkeepTimes times, BackupEntry entry, DateTimeOffset now) =>
+        entry.LockFor() is { } lockFor && !(times.LockedUntil > now + lockFor + 2 * Period);
+
+    /// <param name="depth">Anything but the daily one also rebuilds the rows.</param>
+    public async Task<CheckOutcome> RunAsync(BackupInventory inventory, CheckDepth depth, CancellationToken cancellation)
+    {
+        var (now, times) = (time.GetUtcNow(), inventory.Point.Upkeep);
+        var renews = AreLocksDue(times, entry, now);
+        var listed = await inventory.CleanAsync(renews, cancellation);
+        if (renews) times = times with { LockedUntil = now + entry.LockFor() + S3Target.LockMargin };
+
+        // Reading costs money in a bucket, whose provider checks its disks itself.
+        var parts = depth == CheckDepth.All ? 1 : entry.Place.IsBucket() ? 1000 : 30;
+        var read = await inventory.ReadAsync(parts, now.ToUnixTimeSeconds() / TimeSpan.SecondsPerDay, cancellation);
+        var damaged = listed.Damaged.Union(read.Damaged).ToList();
+        var rebuilds = damaged.Count == 0 && (depth != CheckDepth.Daily || IsDue(times.Rebuilt, RebuildPeriod, now))
+            && inventory.Point.Content.MissingBaseBytes == 0 && HasSpaceFor(inventory.Point);
+        if (rebuilds && await RebuildAsync(inventory.Point.Chain.Last, cancellation) is { } wrong) damaged.Add(wrong);
+        return new CheckOutcome(times with { Checked = now, Rebuilt = rebuilds ? now : times.Rebuilt }, damaged, listed.Bytes, read.Bytes)
+        {
+            HasRebuilt = rebuilds,
+        };
+    }
+
+    private bool HasSpaceFor(BackupPoint point) =>
+        new DriveInfo(Path.GetDirectoryName(scratch)!) is var disk
+        && disk.AvailableFreeSpace - point.Rows.Count * ScratchBytesPerRow > Math.Min(disk.TotalSize / 10, 1L << 30);
+
+    // Returns the object that a restore would fail for.
+    private async Task<ObjectId?> RebuildAsync(ObjectId id, CancellationToken cancellation)
+    {
+        string? problem = null;
+        CatalogFiles.Delete(scratch);
+        try
+        {
+            using var files = new CatalogFiles(scratch);
+            var search = await PointSearch.OpenAsync(backup, null, cancellation);
+            if (search is null) return id;
+            var point = await search.ReadAsync(id, cancellation);
+            await using var slices = await point.OpenSlicesAsync(files.Open("catalog"), () => files.Open("newest"), cancellation);
+            try
+            {
+                var rows = files.Open("rows");
+                await point.RebuildAsync(slices, rows, cancellation);
+                if (slices.Problem is null && point.CountUnlistedBytes(slices, rows) == 0) return null;
+            }
+            finally
+            {
+                problem = slices.Problem;
+            }
+        }
+        catch (BackupException error) when (error.Fault == BackupFault.Damaged)
+        {
+            // Unless a pack of slices is to blame, a new chain is the cure.
+        }
+        finally
+        {
+            CatalogFiles.Delete(scratch);
+        }
+
+        return (problem?.Split('/', 3) is [_, _, var name] ? ObjectId.Parse(name) : null) ?? id;
+    }
+}
+
+internal enum CheckDepth
+{
+    Daily,
+
+    /// <summary>Also rebuilds the rows.</summary>
+    Rows,
+
+    /// <summary>Also reads all packs of the present chain.</summary>
+    All,
+}
+
+/// <param name="StoredBytes">Of all objects that stay.</param>
+internal sealed record CheckOutcome(UpkeepTimes Times, IReadOnlyList<ObjectId> Damaged, long StoredBytes, long ReadBytes)
+{
+    public bool HasRebuilt { get; init; }
+}

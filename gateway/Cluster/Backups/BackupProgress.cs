@@ -1,0 +1,31 @@
+namespace Gateway.Cluster.Backups;
+
+/// <summary>The backup of one volume, as its owner knows it.</summary>
+internal sealed record BackupProgress
+{
+    public required string Volume { get; init; }
+
+    /// <summary>The backup has everything that was acknowledged before this time. Null if it has no whole point.</summary>
+    public DateTimeOffset? CompleteAt { get; init; }
+
+    /// <summary>The content that waited to be sent at the last point.</summary>
+    public long UnsentBytes { get; init; }
+
+    /// <summary>The content that cannot be sent, because the volume has no intact copy.</summary>
+    public long LostBytes { get; init; }
+
+    /// <summary>When the last check began. Null before the first.</summary>
+    public DateTimeOffset? CheckedAt { get; init; }
+
+    /// <summary>The missing or damaged objects that the last check of this owner found.</summary>
+    public int DamagedObjects { get; init; }
+
+    /// <summary>Why nothing is sent at the moment; null if it works.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>Why the last check did not end; null if it did.</summary>
+    public string? CheckProblem { get; init; }
+
+    /// <summary>Another cluster has taken the backup over, and this one has stopped writing to it.</summary>
+    public bool IsSuperseded { get; init; }
+}

@@ -1,0 +1,146 @@
+using System.Security.Cryptography;
+using Gateway.Cluster.Machines;
+using Gateway.Cluster.Records;
+using Gateway.Cluster.Recovery;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Backups;
+using Gateway.Replication.Disks;
+using Gateway.Replication.Links;
+using Gateway.Replication.Nodes;
+using Gateway.Replication.Owner;
+using Gateway.Replication.Rows;
+using Gateway.Replication.Salvage;
+using Gateway.Replication.Store;
+using Gateway.Settings;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Gateway.Cluster.Backups;
+
+/// <summary>Makes an empty directory the data directory of a single machine, with the metadata of a backup. It never writes to that.</summary>
+/// <param name="data">Absolute, without a slash at the end.</param>
+internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKey key, string data, TimeProvider time)
+{
+    /// <summary>The clients of the old site have nothing open here, and must not be told of a restart.</summary>
+    private static readonly byte[] ClientKinds =
+    [
+        RowKeys.LockPrefix, RowKeys.SharePrefix, RowKeys.LockClientPrefix, RowKeys.WaiterPrefix, RowKeys.MonitorPrefix, RowKeys.OpenPrefix,
+        RowKeys.OpenLockPrefix, RowKeys.LeasePrefix, RowKeys.ConnectionPrefix, RowKeys.ReplyPrefix,
+    ];
+
+    private readonly List<string> _warnings = [];
+    private readonly List<RestoredVolume> _volumes = [];
+    private SavedRecords? _saved;
+
+    public required PointChoice Choice { get; init; }
+
+    public required int Nodes { get; init; }
+
+    /// <summary>Whoever knows the old secret gets nothing from it here. Passwords, tokens and backups are lost with it.</summary>
+    public bool HasNewSecret { get; init; }
+
+    /// <exception cref="OperationException">It is not a new or empty directory.</exception>
+    public static void RequireEmpty(string data)
+    {
+        if (File.Exists(data) || Directory.Exists(data) && ListEntries(data).Any())
+            throw new OperationException(ErrorCode.AlreadyExists, $"{data} is not empty: a backup is restored into a new or empty directory");
+    }
+
+    /// <summary>After a failure the directory is empty again.</summary>
+    public async Task<RestoreReport> RunAsync(CancellationToken stop)
+    {
+        var searches = await Choice.ListAsync(backup, stop);
+        LinuxDisk.MakeDirectory(data);
+        using var held = DirectoryLock.TryTake(data) ?? throw OperationException.Conflict($"{data} is in use");
+        RequireEmpty(data);
+        try
+        {
+            return await WriteAsync(searches, stop);
+        }
+        catch (Exception error)
+        {
+            foreach (var entry in ListEntries(data).ToList())
+            {
+                if (entry is DirectoryInfo directory) directory.Delete(recursive: true);
+                else entry.Delete();
+            }
+
+            if (error is NodeStartException or LmdbException) throw new StartException(error.Message, error);
+            throw;
+        }
+        finally
+        {
+            File.Delete(Path.Join(data, DirectoryLock.FileName));
+        }
+    }
+
+    private static IEnumerable<FileSystemInfo> ListEntries(string data) =>
+        new DirectoryInfo(data).EnumerateFileSystemInfos().Where(entry => entry.Name is not ("lost+found" or DirectoryLock.FileName));
+
+    // The secret comes last, so that `up` refuses the directory of a restore that was killed.
+    private async Task<RestoreReport> WriteAsync(List<PointSearch> searches, CancellationToken stop)
+    {
+        var secret = HasNewSecret ? RandomNumberGenerator.GetBytes(searches[0].Head.Secret.Length) : searches[0].Head.Secret;
+        var (former, cluster) = (ClusterSecret.FromKey(searches[0].Head.Secret), ClusterSecret.FromKey(secret));
+        foreach (var search in searches)
+        {
+            if (IsDeleted(search)) continue;
+            if (await search.FindAsync(Choice.MayBePartial, stop) is { } point) await RestoreAsync(search, point, former, cluster.Cluster, stop);
+            else if (!(search.Chains[0].Began > Choice.At)) throw Choice.Explain(search);
+            else _warnings.Add($"Volume {search.Head.Volume} is left out: its first point is later.");
+        }
+
+        if (_volumes.Count == 0) throw Choice.Explain(searches[0]);
+        var values = new RestoredValues(_saved, former.Cluster, cluster, _volumes);
+        using (var control = ClusterControl.Open(new ControlOptions(), data, cluster.Cluster, time, NullLoggerFactory.Instance))
+        {
+            var document = new ClusterDocument(cluster.Cluster, values.Make(backup, place, key, time.GetUtcNow()).All);
+            await ClusterImport.RunAsync(control.Plane, cluster.Cluster, document, overwrites: false, stop);
+        }
+
+        SharedSecret.Save(CommonSettings.OwnSecretFile(data), secret);
+        _warnings.AddRange(values.Closed.Select(name => $"The exports and shares of volume {name} are unknown, so it has none."));
+        _warnings.AddRange((_saved?.Values.Volumes.Keys ?? []).Except(_volumes.Select(one => one.Name)).Order(StringComparer.Ordinal)
+            .Select(name => $"Volume {name} is not restored."));
+        return new RestoreReport(data, [.. _volumes.Select(one => new RestoredPoint(one.Name, one.Point.Time, one.Point.Content.IsWhole()))], _warnings);
+    }
+
+    // A backup keeps the folder of a deleted volume. The records of a volume that was written later do not have it.
+    private bool IsDeleted(PointSearch search) =>
+        _volumes.Exists(one => one.Name == search.Head.Volume)
+        || _saved is not null && _saved.Values.RecordOf(search.Backup.Volume) is null && search.Head.Time < _saved.SavedAt;
+
+    private async Task RestoreAsync(PointSearch search, FoundPoint point, ClusterSecret former, Guid cluster, CancellationToken stop)
+    {
+        var (id, name) = (point.Backup.Volume, point.Point.Volume);
+        if (VolumeName.Problem(name) is not null) throw new BackupException(BackupFault.Damaged, "a volume in the backup has an invalid name");
+        using var files = new CatalogFiles(RestoredContent.DirectoryOf(data, id));
+        using var rows = LmdbRowStore.Open(Path.Join(data, "gateway", "rows", $"{id:D}"));
+        await using (var slices = await point.OpenSlicesAsync(files.Open("catalog"), () => files.Open("newest"), stop))
+        {
+            await point.RebuildAsync(slices, rows, stop);
+            if (slices.Problem is { } problem) _warnings.Add($"{problem} in the backup is missing or damaged, so files may lack content.");
+        }
+
+        using (var view = rows.OpenSnapshot())
+        {
+            if (new RecordsSeal(former).Open(RecordsRow.Read(view)) is { IsPartial: false } saved && !(_saved?.SavedAt >= saved.SavedAt)) _saved = saved;
+        }
+
+        var seed = new VolumeSeed(id, rows, time)
+        {
+            Cluster = cluster,
+            Nodes = [.. MachineNode.Slots.Take(Nodes).Select(node => (node.Name, Path.Join(data, node.Name)))],
+            HighestEpoch = await point.Backup.FindHighestEpochAsync(stop),
+            LeaseMilliseconds = ReplicationOptions.DefaultLeaseMilliseconds,
+            DroppedKinds = ClientKinds,
+            HistoryFrom = point.Point.Content.HistoryFrom,
+        };
+        _volumes.Add(new RestoredVolume(name, point.Point, await seed.WriteAsync(stop)));
+        _warnings.AddRange(PointChoice.WarnOf(search, point.Point));
+    }
+}
+
+/// <summary>The result of <c>backup restore</c>. Scripts rely on the names of its JSON.</summary>
+internal sealed record RestoreReport(string Data, IReadOnlyList<RestoredPoint> Volumes, IReadOnlyList<string> Warnings);
+
+internal sealed record RestoredPoint(string Volume, DateTimeOffset Time, bool IsWhole);

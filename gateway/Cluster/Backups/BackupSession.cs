@@ -1,0 +1,73 @@
+using System.Security.Cryptography;
+using Gateway.Replication;
+using Gateway.Replication.Backups;
+
+namespace Gateway.Cluster.Backups;
+
+/// <summary>One <see cref="BackupWriter"/> with the files of its catalog, from its start to its first failure.</summary>
+internal sealed class BackupSession(VolumeBackup backup, BackupWriter writer, CatalogFiles files) : IDisposable
+{
+    public VolumeBackup Backup => backup;
+
+    public BackupWriter Writer => writer;
+
+    /// <exception cref="BackupException">The place cannot be used.</exception>
+    public static async Task<BackupSession> StartAsync(BackupTask task, IBackupTarget target, CancellationToken cancellation)
+    {
+        var (site, entry) = (task.Site, task.Entry);
+        var opened = await Replication.Backups.Backup.TryOpenAsync(target, task.Key.Value, cancellation);
+        if (opened?.Id != entry.Id)
+        {
+            var advice = entry.Place.IsBucket() ? "" : ": is its disk plugged in and mounted?";
+            throw new BackupException(BackupFault.NotFound, $"{target.Location} has {(opened is null ? "no" : "another")} backup{advice}");
+        }
+
+        var turn = entry.Turn ?? await TakeTurnAsync(task, opened, cancellation);
+        var id = new WriterId(turn, task.Source.Epoch, site.NextStart(), BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
+        var (backup, files) = (opened.Of(task.VolumeId), new CatalogFiles(task.Directory));
+        BackupWriter? writer = null;
+        try
+        {
+            var label = new BackupLabel(task.Volume, site.Secret.Export());
+            writer = new BackupWriter(backup, id, task.Source, label, files.Open("catalog"), task.Options, site.Time);
+            await writer.StartAsync(cancellation);
+            return new BackupSession(backup, writer, files);
+        }
+        catch
+        {
+            writer?.Dispose();
+            files.Dispose();
+            throw;
+        }
+    }
+
+    public void Dispose()
+    {
+        writer.Dispose();
+        files.Dispose();
+    }
+
+    // The owners of several volumes may try at once. All use the turn that was recorded first.
+    private static async Task<uint> TakeTurnAsync(BackupTask task, Backup backup, CancellationToken cancellation)
+    {
+        var next = await backup.FindNextTurnAsync(cancellation);
+        var record = await BackupsRecord.In(task.Site.Control).ChangeAsync(
+            known => known?.Backups.Exists(one => one.Id == backup.Id && one.Turn is null) == true
+                ? known.Change(backup.Id, one => one with { Turn = next })
+                : known,
+            cancellation);
+        return record?.Backups.Find(one => one.Id == backup.Id)?.Turn
+            ?? throw new BackupException(BackupFault.NotFound, $"backup {task.Entry.Name} was removed");
+    }
+}
+
+/// <summary>One volume that is to be sent to one backup.</summary>
+/// <param name="Key">Unsealed by the run, which reports it if that fails.</param>
+/// <param name="Rate">Shared by the volumes of this gateway; null for no limit.</param>
+internal sealed record BackupTask(
+    BackupSite Site, BackupEntry Entry, Lazy<RecoveryKey> Key, RateLimit? Rate, string Volume, Guid VolumeId, IBackupSource Source)
+{
+    public BackupOptions Options { get; } = new() { Keep = TimeSpan.FromSeconds(Entry.KeepSeconds), Months = Entry.Months, Rate = Rate };
+
+    public string Directory => Path.Join(CatalogFiles.RootIn(Site.Data), $"{Entry.Id:D}", $"{VolumeId:D}");
+}
