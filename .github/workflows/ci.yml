@@ -34,6 +34,11 @@ jobs:
         with:
           dotnet-version: 10.0.x
       - uses: azure/setup-helm@v4
+      # ./test installs the S3 servers with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - name: Test
         run: .ci/run
       - name: Keep the logs

@@ -57,6 +57,14 @@ need_helm() {
   step install-helm micromamba create -y -q -p "$root/artifacts/helm" -c conda-forge kubernetes-helm || true
 }
 
+# Debian has neither MinIO nor Garage. Without them the tests of backups in S3 are skipped, and fail in CI.
+need_s3_servers() {
+  local PATH=$PATH:$root/artifacts/s3/bin
+  command -v minio >/dev/null && command -v garage >/dev/null && return 0
+  command -v micromamba >/dev/null || return 0
+  step install-s3-servers micromamba create -y -q -p "$root/artifacts/s3" --override-channels -c conda-forge minio-server garage || true
+}
+
 # The tests compare imports with this program. Its package would start an NFS server on the port of the gateway, so it is only unpacked.
 need_exportfs() {
   local place=$root/artifacts/exportfs

@@ -44,6 +44,7 @@ unit() {
   local -x DOTNET_EnableWriteXorExecute=0
   need_packages "${packages_unit[@]}" || failed=$((failed + 1))
   need_exportfs
+  need_s3_servers
   any_name=$name
   for project in "${unit_suites[@]}"; do
     suite "$project" "$filter"

@@ -20,7 +20,19 @@ internal sealed class S3Transport(S3Place place, S3Failures failures, TimeProvid
 
         using var watchdog = new S3Watchdog(time, cancellationToken);
         if (request.Content is { } content) request.Content = new WatchedContent(content, watchdog);
-        var response = await base.SendAsync(request, watchdog.Token);
+        try
+        {
+            return await CheckAsync(request, await base.SendAsync(request, watchdog.Token), watchdog);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The SDK would throw its inner exception instead, which looks like a broken connection.
+            throw new TimeoutException();
+        }
+    }
+
+    private async Task<HttpResponseMessage> CheckAsync(HttpRequestMessage request, HttpResponseMessage response, S3Watchdog watchdog)
+    {
         try
         {
             // The SDK would follow a 307, whatever its configuration says.
