@@ -3,27 +3,43 @@ namespace Gateway.Replication.Backups;
 /// <summary>A target that has a backup, with the key that opens it. Any thread; failures throw <see cref="BackupException"/>.</summary>
 public sealed class Backup
 {
+    /// <summary>Without the marker, the key is tried on so many points of each volume.</summary>
+    private const int TrialsMax = 4;
+
+    /// <summary>And only among so many folders, because a mistyped location may be any directory.</summary>
+    private const int TrialFoldersMax = 64;
+
     private readonly RecoveryKey _key;
 
     private Backup(IBackupTarget target, RecoveryKey key, Guid id) => (Target, _key, Id) = (target, key, id);
 
     public IBackupTarget Target { get; }
 
-    /// <summary>A copy of the objects in another place has the same.</summary>
+    /// <summary>A copy of the objects in another place has the same. Empty if the marker is missing or damaged.</summary>
     public Guid Id { get; }
 
-    public static async Task<Backup> OpenAsync(IBackupTarget target, RecoveryKey key, CancellationToken cancellation) =>
-        await TryOpenAsync(target, key, cancellation)
-        ?? throw new BackupException(
-            BackupFault.NotFound, $"{target.Location} has no backup: check the location, and that its disk is plugged in and mounted");
+    /// <summary>Also opens a backup whose marker is missing or damaged. A writer must therefore compare the <see cref="Id"/>.</summary>
+    public static async Task<Backup> OpenAsync(IBackupTarget target, RecoveryKey key, CancellationToken cancellation)
+    {
+        try
+        {
+            return await TryOpenAsync(target, key, cancellation) ?? throw new BackupException(
+                BackupFault.NotFound, $"{target.Location} has no backup: check the location, and that its disk is plugged in and mounted");
+        }
+        catch (BackupException error) when (error.Fault is BackupFault.NotFound or BackupFault.Damaged or BackupFault.WrongKey)
+        {
+            // One bad sector must not cost all volumes.
+            var unmarked = new Backup(target, key, Guid.Empty);
+            if (await unmarked.HasReadablePointAsync(cancellation)) return unmarked;
+            throw;
+        }
+    }
 
-    /// <summary>Null if the target has no backup.</summary>
+    /// <summary>Goes by the marker alone. Null if the target has none.</summary>
     public static async Task<Backup?> TryOpenAsync(IBackupTarget target, RecoveryKey key, CancellationToken cancellation)
     {
         if (await target.GetAsync(BackupMarker.Name, 0, BackupMarker.BytesMax, cancellation) is not { } content) return null;
-        var marker = BackupMarker.Read(content) ?? throw BackupException.Damaged(BackupMarker.Name, "is damaged");
-        if (marker.Format != BackupMarker.FormatNow)
-            throw new BackupException(BackupFault.TooNew, $"the backup in {target.Location} needs a newer version of Nasgate");
+        var marker = BackupMarker.Read(content, target) ?? throw BackupException.Damaged(BackupMarker.Name, "is damaged");
         return marker.IsOf(key)
             ? new Backup(target, key, marker.Id)
             : throw new BackupException(BackupFault.WrongKey, $"the backup in {target.Location} has another recovery key");
@@ -39,20 +55,7 @@ public sealed class Backup
     public VolumeBackup Of(Guid volume) => new(Target, _key, volume);
 
     /// <summary>The volumes that have a folder. One request for each.</summary>
-    public async Task<List<VolumeBackup>> ListVolumesAsync(CancellationToken cancellation)
-    {
-        var volumes = new List<VolumeBackup>();
-        for (var after = ""; await Target.ListAsync("", after, cancellation).FirstOrDefaultAsync(cancellation) is { } next;)
-        {
-            var folder = next.Name.Split('/')[0];
-            var isVolume = Guid.TryParseExact(folder, "D", out var volume);
-            if (isVolume) volumes.Add(Of(volume));
-            var end = $"{folder}/~";
-            after = folder != next.Name && string.CompareOrdinal(end, next.Name) > 0 ? end : next.Name;
-        }
-
-        return volumes;
-    }
+    public Task<List<VolumeBackup>> ListVolumesAsync(CancellationToken cancellation) => ListVolumesAsync(int.MaxValue, cancellation);
 
     /// <summary>The turn with which a cluster becomes the highest writer of all volumes.</summary>
     public async Task<uint> FindNextTurnAsync(CancellationToken cancellation)
@@ -66,5 +69,32 @@ public sealed class Backup
         return highest < uint.MaxValue
             ? highest + 1
             : throw new BackupException(BackupFault.Damaged, $"the backup in {Target.Location} has forged points: use another location");
+    }
+
+    private async Task<List<VolumeBackup>> ListVolumesAsync(int requestsMax, CancellationToken cancellation)
+    {
+        var (volumes, after) = (new List<Guid>(), "");
+        while (requestsMax-- > 0 && await Target.ListAsync("", after, cancellation).FirstOrDefaultAsync(cancellation) is { } next)
+        {
+            after = next.Name;
+            if (next.Name.Split('/') is not [var folder, _, ..]) continue;
+            if (Guid.TryParse(folder, out var volume) && folder == $"{volume:D}") volumes.Add(volume);
+            if (string.CompareOrdinal($"{folder}/~", after) > 0) after = $"{folder}/~";
+        }
+
+        return [.. volumes.Distinct().Select(Of)];
+    }
+
+    private async Task<bool> HasReadablePointAsync(CancellationToken cancellation)
+    {
+        foreach (var volume in await ListVolumesAsync(TrialFoldersMax, cancellation))
+        {
+            await foreach (var (id, _) in volume.ListPointsAsync(null, cancellation).Where(point => point.Id.Number != 0).Take(TrialsMax))
+            {
+                if (await volume.ReadPointAsync(id, cancellation) is { Point: not null }) return true;
+            }
+        }
+
+        return false;
     }
 }

@@ -1,11 +1,15 @@
 namespace Gateway.Replication.Backups;
 
 /// <summary>A backup cannot be written or read. The message is one line for the user, and holds no key.</summary>
-public sealed class BackupException(BackupFault fault, string message, Exception? inner = null) : Exception(message, inner)
+public sealed class BackupException(BackupFault fault, string message, Exception? inner = null)
+    : Exception(message.ReplaceLineEndings(" "), inner)
 {
     public BackupFault Fault { get; } = fault;
 
     internal static BackupException Damaged(string name, string problem) => new(BackupFault.Damaged, $"{name} in the backup {problem}");
+
+    internal static BackupException TooNew(IBackupTarget target) =>
+        new(BackupFault.TooNew, $"the backup in {target.Location} needs a newer version of Nasgate");
 }
 
 public enum BackupFault

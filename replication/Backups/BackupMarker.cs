@@ -16,20 +16,13 @@ internal sealed record BackupMarker
 
     public required byte[] KeyCheck { get; init; }
 
-    public static BackupMarker Of(Guid id, RecoveryKey key) => new() { Format = FormatNow, Id = id, KeyCheck = key.Derive($"{Name} {id:D}") };
+    public static BackupMarker Of(Guid id, RecoveryKey key) =>
+        new() { Format = FormatNow, Id = id, KeyCheck = key.Derive($"{Name} {id:D}") };
 
     /// <summary>Null if the bytes are something else.</summary>
-    public static BackupMarker? Read(ReadOnlySpan<byte> content)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize(content, BackupJson.Default.BackupMarker);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    /// <exception cref="BackupException">It has a later format.</exception>
+    public static BackupMarker? Read(ReadOnlySpan<byte> content, IBackupTarget target) =>
+        BackupJson.Read(content, BackupJson.Default.BackupMarker, FormatNow, target);
 
     public bool IsOf(RecoveryKey key) => CryptographicOperations.FixedTimeEquals(KeyCheck, Of(Id, key).KeyCheck);
 

@@ -1,5 +1,7 @@
 using System.Text;
 using Gateway.Replication.Rows;
+using Gateway.Replication.Slices;
+using Gateway.Replication.Store;
 
 namespace Gateway.Replication.Backups;
 
@@ -55,6 +57,28 @@ public sealed record BackupPoint
     public required UpkeepTimes Upkeep { get; init; }
 
     internal ObjectId Id => Chain.Last;
+
+    /// <summary>
+    /// An intruder has the key. So a chain must lead back to its beginning, no place may be outside of a pack, and no number may make a
+    /// reader or the next writer overflow.
+    /// </summary>
+    internal bool IsPossible =>
+        (Previous is { } previous ? previous < Id && previous >= Chain.First && Base is null : Chain.First == Id && IsPossibleBase(Base))
+        && Kept.Append(Chain).All(chain => chain is { IsPossible: true }) && HasPossibleNumbers;
+
+    private bool HasPossibleNumbers =>
+        Journal.Concat(Catalog).All(place => place.IsPossible) && Packs.All(pack => pack.Bytes is > 0 and <= Pack.BytesMax)
+        && AreAmounts(Age, Content.MissingBaseBytes, Content.MissingBytes, Content.LaterBytes, Content.LostBytes)
+        && AreTimes(Time, WrittenAt, Upkeep.Checked, Upkeep.Rebuilt, Upkeep.LockedUntil);
+
+    internal static bool AreAmounts(params long?[] amounts) => amounts.All(amount => amount is null or >= 0 and <= 1L << 60);
+
+    internal static bool AreTimes(params DateTimeOffset?[] times) => times.All(time => time?.UtcDateTime.Year is null or > 1 and < 9999);
+
+    // A reader allocates a slice before it asks for it. A manifest that cannot be read breaks only the chain, not the point.
+    private static bool IsPossibleBase(byte[]? manifest) =>
+        manifest is not null
+        && Checkpoint.Read(manifest)?.AllSlices.All(slice => slice.Length is > 0 and <= SliceLimits.BytesMax) is not false;
 
     // The generated method would print all members.
     private bool PrintMembers(StringBuilder builder)
@@ -117,8 +141,12 @@ public sealed record BackupChain
     /// <summary>The age at which a later chain became whole.</summary>
     public long? ReplacedAge { get; init; }
 
-    /// <summary>Once it has ended: lists its objects. Null if they are unknown, so that all objects up to its last point must stay.</summary>
+    /// <summary>Once it has ended: lists its objects. Null if they are unknown, so that all up to its last point must stay.</summary>
     public IReadOnlyList<FramePlace>? Summary { get; init; }
+
+    internal bool IsPossible =>
+        Points is > 0 and <= 1 << 30 && BackupPoint.AreAmounts(JournalBytes, ChangedAge, ReplacedAge)
+        && BackupPoint.AreTimes(Began, WholeFrom, WholeTo) && (Summary ?? []).All(place => place.IsPossible);
 }
 
 /// <summary>When work at the target was last completed; null for never.</summary>

@@ -32,13 +32,17 @@ public sealed class BackupSlices : IAsyncDisposable
 
     /// <summary>Null if the backup has no intact copy.</summary>
     /// <param name="isBulk">The following slices will be read too, so whole packs are fetched.</param>
-    public async Task<byte[]?> ReadAsync(SliceRef slice, bool isBulk, CancellationToken cancellation) =>
-        await ReadAsync(_catalog, slice, isBulk, cancellation)
-        ?? await ReadAsync(await LoadNewestAsync().WaitAsync(cancellation), slice, isBulk, cancellation);
+    public async Task<byte[]?> ReadAsync(SliceRef slice, bool isBulk, CancellationToken cancellation)
+    {
+        if (await ReadAsync(_catalog, slice, isBulk, cancellation) is { } content) return content;
+        var newest = await LoadNewestAsync().WaitAsync(cancellation);
+        return newest.Find(slice) == _catalog.Find(slice) ? null : await ReadAsync(newest, slice, isBulk, cancellation);
+    }
 
     /// <summary>To be called when no read is under way, and before the rows of the catalogs are closed.</summary>
     public async ValueTask DisposeAsync()
     {
+        if (_closing.IsCancellationRequested) return;
         await _closing.CancelAsync();
         if (_newest is { } loading) await ((Task)loading.Value).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _closing.Dispose();
@@ -54,8 +58,8 @@ public sealed class BackupSlices : IAsyncDisposable
             _cache.ReadAhead(new ObjectSize(next, bytes), _closing.Token);
         }
 
-        if (await reading.WaitAsync(cancellation) is { } content && content.Length == slice.Length && Crc32C.Compute(content) == slice.Crc32C)
-            return content;
+        var content = await reading.WaitAsync(cancellation);
+        if (content?.Length == slice.Length && Crc32C.Compute(content) == slice.Crc32C) return content;
         Problem = _backup.NameOfPack(place.Pack);
         return null;
     }
@@ -74,16 +78,26 @@ public sealed class BackupSlices : IAsyncDisposable
 
         async Task<Catalog> LoadAsync()
         {
-            if (await PointSearch.OpenAsync(_backup, null, _closing.Token) is not { } search || search.Head.Id == _catalog.Point) return _catalog;
-            var chain = await search.ReadHeadAsync(_closing.Token);
-            await chain.LoadCatalogAsync(_spare ??= new Catalog(_openSpare()), _closing.Token);
-            return _spare;
+            try
+            {
+                var search = await PointSearch.OpenAsync(_backup, null, _closing.Token);
+                if (search is null || search.Head.Id == _catalog.Point) return _catalog;
+                var chain = await search.ReadHeadAsync(_closing.Token);
+                await chain.LoadCatalogAsync(_spare ??= new Catalog(_openSpare()), _closing.Token);
+                return _spare;
+            }
+            catch (BackupException error) when (error.Fault is BackupFault.Damaged or BackupFault.TooNew)
+            {
+                // Later points may be forged, and must not stop the reader of an earlier one.
+                return _catalog;
+            }
         }
     }
 
     private sealed class StrictReader(BackupSlices slices) : ISliceSource
     {
-        public async ValueTask<StoreOutcome> ReadSliceAsync(SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation)
+        public async ValueTask<StoreOutcome> ReadSliceAsync(
+            SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation)
         {
             var content = await slices.ReadAsync(slice, isBulk: true, cancellation)
                 ?? throw BackupException.Damaged(slices.Problem ?? $"slice {slice.Id}", "is missing or damaged");

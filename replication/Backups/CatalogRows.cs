@@ -75,7 +75,8 @@ internal static class CatalogRows
     public static PlacedSlice ReadPlaced(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => new(
         ReadSlice(key, value),
         new FramePlace(
-            ObjectId.Read(value[8..]), BinaryPrimitives.ReadInt32LittleEndian(value[^8..]), BinaryPrimitives.ReadInt32LittleEndian(value[^4..])));
+            ObjectId.Read(value[8..]), BinaryPrimitives.ReadInt32LittleEndian(value[^8..]),
+            BinaryPrimitives.ReadInt32LittleEndian(value[^4..])));
 
     public static WantedSlice ReadWanted(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         new(ReadSlice(key, value), BinaryPrimitives.ReadUInt32LittleEndian(value[8..]), (WantedState)value[^1]);
@@ -106,7 +107,8 @@ internal static class CatalogRows
     };
 
     private static SliceRef ReadSlice(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => new(
-        SystemRows.ReadSliceId(key[1..]), BinaryPrimitives.ReadInt32LittleEndian(value), BinaryPrimitives.ReadUInt32LittleEndian(value[4..]));
+        SystemRows.ReadSliceId(key[1..]), BinaryPrimitives.ReadInt32LittleEndian(value),
+        BinaryPrimitives.ReadUInt32LittleEndian(value[4..]));
 }
 
 internal readonly record struct PlacedSlice(SliceRef Slice, FramePlace Place);

@@ -26,7 +26,8 @@ public sealed class DirectoryTarget(string path) : IBackupTarget
     public Task<byte[]?> GetAsync(string name, int offset, int lengthMax, CancellationToken cancellation) =>
         RunAsync(() => Get(name, offset, lengthMax), cancellation);
 
-    public async IAsyncEnumerable<StoredObject> ListAsync(string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<StoredObject> ListAsync(
+        string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
     {
         foreach (var entry in await RunAsync(() => List(folder, after), cancellation))
         {
@@ -55,7 +56,8 @@ public sealed class DirectoryTarget(string path) : IBackupTarget
             RequireSameDisk();
             return result;
         }
-        catch (Exception error) when (error is DiskException { Fault: DiskFault.Full } or IOException { HResult: Libc.NoSpace })
+        catch (Exception error)
+            when (error is DiskException { Fault: DiskFault.Full } or IOException { HResult: Libc.NoSpace or Libc.QuotaExceeded })
         {
             throw Full(error);
         }
@@ -77,7 +79,7 @@ public sealed class DirectoryTarget(string path) : IBackupTarget
     private byte[]? Get(string name, int offset, int lengthMax)
     {
         var content = Read(name, offset, lengthMax);
-        if (name == BackupMarker.Name) _marker ??= content;
+        if (name == BackupMarker.Name && offset == 0 && lengthMax == BackupMarker.BytesMax) _marker ??= content;
         return content;
     }
 
@@ -88,7 +90,8 @@ public sealed class DirectoryTarget(string path) : IBackupTarget
             using var file = File.OpenHandle(Path.Join(_root, name));
             var content = GC.AllocateUninitializedArray<byte>((int)Math.Clamp(RandomAccess.GetLength(file) - offset, 0, lengthMax));
             var done = 0;
-            while (done < content.Length && RandomAccess.Read(file, content.AsSpan(done), (long)offset + done) is > 0 and var read) done += read;
+            while (done < content.Length && RandomAccess.Read(file, content.AsSpan(done), (long)offset + done) is > 0 and var read)
+                done += read;
             return done == content.Length ? content : content[..done];
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
@@ -101,8 +104,8 @@ public sealed class DirectoryTarget(string path) : IBackupTarget
     {
         var (file, temporary) = (Path.Join(_root, name), TemporaryOf(name));
         using var scratch = new LinuxDisk(Path.GetDirectoryName(temporary)!);
-        if (name.Contains(VolumeBackup.PacksFolder, StringComparison.Ordinal) && scratch.Space.AvailableBytes < content.Length + ReserveBytes)
-            throw Full();
+        var isPack = name.Contains(VolumeBackup.PacksFolder, StringComparison.Ordinal);
+        if (isPack && scratch.Space.AvailableBytes < content.Length + ReserveBytes) throw Full();
         using var folder = new LinuxDisk(Path.GetDirectoryName(file)!);
         try
         {
@@ -141,11 +144,17 @@ public sealed class DirectoryTarget(string path) : IBackupTarget
                 .. new DirectoryInfo(Path.Join(_root, folder)).EnumerateFileSystemInfos()
                     .Select(entry => (Name: folder + entry.Name + (entry is DirectoryInfo ? "/" : ""), File: entry as FileInfo))
                     .Where(entry => entry.Name != "lost+found/" && IsAfter(entry.Name, after) && entry.File is not { Exists: false })
-                    .Select(entry => new StoredObject(entry.Name, entry.File?.Length ?? 0)).OrderBy(entry => entry.Name, StringComparer.Ordinal),
+                    .Select(entry => new StoredObject(entry.Name, entry.File?.Length ?? 0))
+                    .OrderBy(entry => entry.Name, StringComparer.Ordinal),
             ];
         }
         catch (DirectoryNotFoundException)
         {
+            return [];
+        }
+        catch (UnauthorizedAccessException) when (folder.Length > 0 && !Guid.TryParse(folder.Split('/')[0], out _))
+        {
+            // The top of a disk has folders of others, such as the trash of a desktop.
             return [];
         }
     }

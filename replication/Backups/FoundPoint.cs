@@ -40,25 +40,43 @@ public sealed class FoundPoint
         {
             throw new BackupException(error.Fault, error.Message + PointSearch.Advise(_chain, _chain.Points[0].Id), error);
         }
-        catch (Exception error) when (error is InvalidDataException or InvariantException)
+        catch (Exception error) when (IsOfMalformedRows(error))
         {
-            throw new BackupException(
-                BackupFault.Damaged, $"the backup is inconsistent, or needs a newer version of Nasgate: {error.Message}", error);
+            throw Inconsistent(error);
         }
 
         if (rows.Applied != Point.Position || new RowSum(rows.Count, rows.SetHash) != Point.Rows)
             throw Damaged(Id, "does not match the hash of its rows");
     }
 
-    /// <summary>The slices that the point says it has, and that its catalog lacks. For rows that <see cref="RebuildAsync"/> has filled.</summary>
+    /// <summary>The slices that the point says it has, and that its catalog lacks. For rows from <see cref="RebuildAsync"/>.</summary>
     public long CountUnlistedBytes(BackupSlices slices, IRowStore rows)
     {
         using var view = rows.OpenSnapshot();
-        var ofCheckpoints = Checkpoint.ReadAll(view).SelectMany(one => one.AllSlices).ToHashSet();
+        var ofCheckpoints = ReadCheckpoints(view).SelectMany(one => one.AllSlices).ToHashSet();
         var (page, missing) = (new SliceRef[4096], 0L);
         for (SliceId? after = null; SystemRows.ReadLiveSlices(view, after, page) is > 0 and var count; after = page[count - 1].Id)
-            missing += page.Take(count).Where(slice => !ofCheckpoints.Contains(slice) && !slices.Has(slice)).Sum(slice => (long)slice.Length);
+            missing += page.Take(count).Where(one => !ofCheckpoints.Contains(one) && !slices.Has(one)).Sum(one => (long)one.Length);
         return Math.Max(0, missing - Point.Content.UnsentBytes() - Point.Content.LostBytes);
+    }
+
+    // Row stores trust the rows of the store that they interpret. Here they may be forged, and only these rows are at stake.
+    private static bool IsOfMalformedRows(Exception error) =>
+        error is InvalidDataException or InvariantException or ArgumentException or OverflowException or IndexOutOfRangeException;
+
+    private static BackupException Inconsistent(Exception error) =>
+        new(BackupFault.Damaged, $"the backup is inconsistent, or needs a newer version of Nasgate: {error.Message}", error);
+
+    private static List<Checkpoint> ReadCheckpoints(IRowReader rows)
+    {
+        try
+        {
+            return Checkpoint.ReadAll(rows);
+        }
+        catch (InvariantException error)
+        {
+            throw Inconsistent(error);
+        }
     }
 
     private BackupException Damaged(ObjectId point, string problem) => BackupException.Damaged(Backup.NameOfPoint(point), problem);
@@ -67,10 +85,11 @@ public sealed class FoundPoint
     private async Task ReplayAsync(IRowStore rows, CancellationToken cancellation)
     {
         var replay = new RowReplay(rows, int.MaxValue) { AcceptedThrough = ulong.MaxValue };
-        await foreach (var (place, content) in Backup.ReadFramesAsync(_chain.Points.SelectMany(point => point.Point!.Journal), cancellation))
+        var frames = _chain.Points.SelectMany(point => point.Point!.Journal);
+        await foreach (var ((pack, _, _), content) in Backup.ReadFramesAsync(frames, cancellation))
         {
             if (content is null || JournalFrame.Read(content) is not { } entries)
-                throw BackupException.Damaged(Backup.NameOfPack(place.Pack), $"is missing or damaged{PointSearch.Advise(_chain, place.Pack)}");
+                throw BackupException.Damaged(Backup.NameOfPack(pack), $"is missing or damaged{PointSearch.Advise(_chain, pack)}");
             foreach (var entry in entries)
             {
                 if (!JournalChain.Follows(rows.Applied.Chain, entry)) throw Damaged(Id, $"has a gap in its journal at entry {entry.Index}");

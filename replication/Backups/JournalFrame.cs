@@ -34,6 +34,7 @@ internal static class JournalFrame
             var head = frame.Span;
             if (head.Length < HeadBytes || BinaryPrimitives.ReadUInt32LittleEndian(head[25..]) > head.Length - HeadBytes) return null;
             var payload = frame.Slice(HeadBytes, BinaryPrimitives.ReadInt32LittleEndian(head[25..]));
+            if (payload.Length > JournalLimits.PayloadBytesMax || !Enum.IsDefined((JournalEntryType)head[24])) return null;
             entries.Add(new JournalEntry
             {
                 Index = BinaryPrimitives.ReadUInt64LittleEndian(head),

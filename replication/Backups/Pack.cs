@@ -31,7 +31,8 @@ internal sealed class Pack(ObjectId id, FrameCipher cipher, byte[] buffer) : IDi
     {
         if (pack.Length < sizeof(int)) return false;
         var end = pack.Length - sizeof(int) - (long)BinaryPrimitives.ReadUInt32LittleEndian(pack[^sizeof(int)..]);
-        if (end < 0 || cipher.Open(pack[(int)end..^sizeof(int)], (int)end) is not { } lengths || lengths.Length % sizeof(int) != 0) return false;
+        if (end < 0 || cipher.Open(pack[(int)end..^sizeof(int)], (int)end) is not { } lengths) return false;
+        if (lengths.Length % sizeof(int) != 0) return false;
         var offset = 0;
         for (var at = 0; at < lengths.Length; at += sizeof(int))
         {

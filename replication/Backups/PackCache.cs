@@ -23,15 +23,23 @@ internal sealed class PackCache(VolumeBackup backup)
     public async Task<byte[]?> ReadAsync(FramePlace place, int packBytes, bool isWhole, CancellationToken closing)
     {
         var (range, request) = Find(place, packBytes, isWhole, closing);
-        byte[]? content = null;
+        byte[]? bytes;
         try
         {
-            return content = backup.Open(place, await request.Value, range.Offset);
+            bytes = await request.Value;
         }
-        finally
+        catch
         {
-            if (content is null) Forget(request);
+            Forget(request);
+            throw;
         }
+
+        if (backup.Open(place, bytes, range.Offset) is { } content) return content;
+
+        // Damage is not remembered, because the pack may be put back. But a whole pack is not fetched again for each of its frames.
+        if (range != place) return backup.Open(place, await backup.ReadRangeAsync(place, closing), place.Offset);
+        Forget(request);
+        return null;
     }
 
     /// <summary>Begins to read a pack. Its first reader meets any failure.</summary>
@@ -42,7 +50,8 @@ internal sealed class PackCache(VolumeBackup backup)
     {
         lock (_gate)
         {
-            var at = _parts.FindLastIndex(part => part.Range.Pack == place.Pack && part.Range.Offset <= place.Offset && part.Range.End >= place.End);
+            var at = _parts.FindLastIndex(
+                part => part.Range.Pack == place.Pack && part.Range.Offset <= place.Offset && part.Range.End >= place.End);
             var part = at >= 0 ? _parts[at] : Begin(place, packBytes, isWhole, closing);
             if (at >= 0) _parts.RemoveAt(at);
             _parts.Add(part);

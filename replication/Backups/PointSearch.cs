@@ -5,6 +5,9 @@ namespace Gateway.Replication.Backups;
 /// <summary>Finds the points of a volume for a reader. It never writes. Failures throw <see cref="BackupException"/>.</summary>
 public sealed class PointSearch
 {
+    /// <summary>An advised time has whole seconds, so it is rounded up.</summary>
+    private static readonly TimeSpan AdviceStep = TimeSpan.FromSeconds(1);
+
     private readonly List<ObjectId> _listed;
     private readonly StoredPoint _head;
     private readonly DateTimeOffset? _at;
@@ -51,17 +54,19 @@ public sealed class PointSearch
     /// <param name="mayBePartial">Any point will do whose names can be read.</param>
     public async Task<FoundPoint?> FindAsync(bool mayBePartial, CancellationToken cancellation)
     {
-        if (Fits(Head, mayBePartial)) return await ReadChainAsync(_head, cancellation);
-        foreach (var chain in Chains.Reverse().Where(chain => (mayBePartial ? chain.Began : chain.WholeFrom) is { } from && !(from > _at)))
+        if ((Fits(Head, mayBePartial) ? _head : await FindEarlierAsync(mayBePartial, cancellation)) is not { } tip) return null;
+        var chain = await StoredChain.ReadAsync(Backup, tip, _listed, cancellation);
+
+        // No time could be advised that leads to an intact point of the same second.
+        if (chain is { Damaged: { } damaged, Base: not null }
+            && chain.Points.LastOrDefault(one => one.Id < damaged && Fits(one.Point!, mayBePartial)) is { Point: { } intact } before
+            && chain.Tip.Time - intact.Time <= AdviceStep)
         {
-            await foreach (var stored in Backup.ReadPointsAsync(_listed.Where(id => id >= chain.First && id <= chain.Last).Reverse(), cancellation))
-            {
-                if (stored.Point is null) NoteSkipped(stored.Id);
-                else if (Fits(stored.Point, mayBePartial)) return await ReadChainAsync(stored, cancellation);
-            }
+            NoteSkipped(damaged);
+            return await ReadChainAsync(before, cancellation);
         }
 
-        return null;
+        return Require(chain);
     }
 
     /// <summary>Exactly this point.</summary>
@@ -78,7 +83,7 @@ public sealed class PointSearch
     internal static string Advise(StoredChain chain, ObjectId first) =>
         chain.Points.Where(point => point.Id < first && point.Point!.Content.IsWhole()).Select(point => (DateTimeOffset?)point.Point!.Time)
             .Prepend(chain.Tip.Kept.Select(kept => kept.WholeTo).LastOrDefault(to => to is not null)).Last() is { } time
-            ? string.Create(CultureInfo.InvariantCulture, $"; try --at {time.UtcDateTime.AddSeconds(1):yyyy-MM-ddTHH:mm:ss}Z")
+            ? string.Create(CultureInfo.InvariantCulture, $"; try --at {time.UtcDateTime + AdviceStep:yyyy-MM-ddTHH:mm:ss}Z")
             : "";
 
     private bool Fits(BackupPoint point, bool mayBePartial) =>
@@ -86,14 +91,49 @@ public sealed class PointSearch
 
     private void NoteSkipped(ObjectId id)
     {
-        if (_warnings.Count == 0) _warnings.Add($"{Backup.NameOfPoint(id)} in the backup is damaged, so an earlier point is used.");
+        if (_warnings.Count == 0) _warnings.Add($"{Backup.NameOfPoint(id)} in the backup is missing or damaged, so an earlier point is used.");
     }
 
-    private async Task<FoundPoint> ReadChainAsync(StoredPoint tip, CancellationToken cancellation)
+    // Forged chains may overlap, and must not have a point read more than once.
+    private async Task<StoredPoint?> FindEarlierAsync(bool mayBePartial, CancellationToken cancellation)
     {
-        var chain = await StoredChain.ReadAsync(Backup, tip, _listed, cancellation);
-        return (chain.Damaged ?? (chain.Base is null ? chain.Points[0].Id : null)) is { } damaged
+        ObjectId? later = null;
+        foreach (var chain in Chains.Reverse())
+        {
+            if (chain.First > chain.Last || chain.Last >= later) continue;
+            later = chain.First;
+            if ((mayBePartial ? chain.Began : chain.WholeFrom) is { } from && !(from > _at)
+                && await FindInAsync(chain, mayBePartial, cancellation) is { } found)
+            {
+                return found;
+            }
+        }
+
+        return null;
+    }
+
+    // A point that the next one does not name has arrived late from a replaced writer, and its packs may be deleted.
+    private async Task<StoredPoint?> FindInAsync(BackupChain chain, bool mayBePartial, CancellationToken cancellation)
+    {
+        ObjectId? expected = chain.Last;
+        var ids = _listed.Where(id => id >= chain.First && id <= chain.Last).Reverse();
+        await foreach (var stored in Backup.ReadPointsAsync(ids, cancellation))
+        {
+            if (stored.Id > expected) continue;
+            if (stored.Point is null || stored.Id < expected) NoteSkipped(expected ?? stored.Id);
+            if (stored.Point is { } point && Fits(point, mayBePartial)) return stored;
+            expected = stored.Point?.Previous;
+        }
+
+        if (expected is { } missing) NoteSkipped(missing);
+        return null;
+    }
+
+    private async Task<FoundPoint> ReadChainAsync(StoredPoint tip, CancellationToken cancellation) =>
+        Require(await StoredChain.ReadAsync(Backup, tip, _listed, cancellation));
+
+    private FoundPoint Require(StoredChain chain) =>
+        (chain.Damaged ?? (chain.Base is null ? chain.Points[0].Id : null)) is { } damaged
             ? throw BackupException.Damaged(Backup.NameOfPoint(damaged), $"is missing or damaged{Advise(chain, damaged)}")
             : new FoundPoint(chain);
-    }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -21,11 +22,11 @@ public sealed class RecoveryKey
 
     public static RecoveryKey Create() => new(RandomNumberGenerator.GetBytes(Bytes));
 
-    /// <summary>Ignores case, hyphens and white space, and takes O for 0, and I and L for 1.</summary>
+    /// <summary>Ignores case, dashes, quotes, white space and invisible marks, and takes O for 0, and I and L for 1.</summary>
     /// <exception cref="BackupException">It is not a key.</exception>
     public static RecoveryKey Parse(string text)
     {
-        var digits = string.Concat(text.ToUpperInvariant().Where(letter => letter != '-' && !char.IsWhiteSpace(letter)))
+        var digits = string.Concat(text.ToUpperInvariant().Where(letter => !IsFiller(letter)))
             .Replace('O', '0').Replace('I', '1').Replace('L', '1');
         Span<byte> bytes = stackalloc byte[Bytes + ChecksumBytes];
         if (digits.Length != 2 * bytes.Length || Convert.FromHexString(digits, bytes, out _, out _) != OperationStatus.Done)
@@ -42,6 +43,12 @@ public sealed class RecoveryKey
     /// <summary>A key of 32 bytes for one object, by HKDF-SHA256.</summary>
     internal byte[] Derive(string name) =>
         HKDF.DeriveKey(HashAlgorithmName.SHA256, _key, Bytes, "nasgate backup"u8.ToArray(), Encoding.UTF8.GetBytes(name));
+
+    // Editors begin a file with a byte order mark, and word processors replace hyphens and quotes.
+    private static bool IsFiller(char letter) =>
+        char.IsWhiteSpace(letter) || letter is '"' or '\'' or '`'
+        || char.GetUnicodeCategory(letter) is UnicodeCategory.DashPunctuation or UnicodeCategory.Format
+            or UnicodeCategory.InitialQuotePunctuation or UnicodeCategory.FinalQuotePunctuation;
 
     private static byte[] ChecksumOf(ReadOnlySpan<byte> key) => SHA256.HashData(key)[..ChecksumBytes];
 }

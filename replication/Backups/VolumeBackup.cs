@@ -42,12 +42,14 @@ public sealed class VolumeBackup
         ListAsync(_packs, "", cancellation);
 
     /// <summary>The files that a <see cref="DirectoryTarget"/> is writing, or was when it crashed.</summary>
-    internal async IAsyncEnumerable<(ObjectId Id, StoredObject Stored)> ListIncompleteAsync([EnumeratorCancellation] CancellationToken cancellation)
+    internal async IAsyncEnumerable<(ObjectId Id, StoredObject Stored)> ListIncompleteAsync(
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
         if (Target is not DirectoryTarget) yield break;
         await foreach (var stored in Target.ListAsync($"{Volume:D}/incomplete/", "", cancellation))
         {
-            if (stored.Name.Split('.') is [_, var folder, var file] && ObjectId.Parse($"{folder}/{file}") is { } id) yield return (id, stored);
+            if (stored.Name.Split('.') is [_, var folder, var file] && ObjectId.Parse($"{folder}/{file}") is { } id)
+                yield return (id, stored);
         }
     }
 
@@ -61,6 +63,9 @@ public sealed class VolumeBackup
     /// <summary>Returns its size.</summary>
     internal async Task<int> PutPointAsync(BackupPoint point, CancellationToken cancellation)
     {
+        // It continues the numbers of the point before it. If those are forged, no reader might accept it.
+        if (!point.IsPossible)
+            throw new BackupException(BackupFault.Damaged, $"the backup in {Target.Location} has forged points: use another location");
         var (name, json) = (NameOfPoint(point.Id), JsonSerializer.SerializeToUtf8Bytes(point, BackupJson.Default.BackupPoint));
         using var cipher = new FrameCipher(_key, name);
         using var compressor = FrameCipher.CreateCompressor();
@@ -76,7 +81,7 @@ public sealed class VolumeBackup
         var frame = await Target.GetAsync(name, 0, FrameCipher.BytesMaxOf(FrameCipher.ContentBytesMax), cancellation);
         using var cipher = new FrameCipher(_key, name);
         var point = cipher.Open(frame, 0) is { } json ? Parse(json) : null;
-        return new StoredPoint(id, point is not null && IsPossible(point, id) ? point : null, frame?.Length ?? 0);
+        return new StoredPoint(id, point?.Id == id && point.IsPossible ? point : null, frame?.Length ?? 0);
     }
 
     /// <summary>In the given order, with several requests at once.</summary>
@@ -123,27 +128,7 @@ public sealed class VolumeBackup
         if (run.Count > 0) yield return run;
     }
 
-    // An intruder has the key. A chain must lead back to its beginning, and no place may be outside of a pack.
-    private static bool IsPossible(BackupPoint point, ObjectId id) =>
-        point.Id == id && (point.Previous is { } previous ? previous < id && previous >= point.Chain.First : point.Chain.First == id)
-        && (point.Previous is null) == (point.Base is not null) && !point.Kept.Contains(null)
-        && point.Journal.Concat(point.Catalog).Concat(point.Kept.SelectMany(chain => chain.Summary ?? [])).All(place => place.IsPossible);
-
-    private BackupPoint? Parse(byte[] json)
-    {
-        try
-        {
-            using var document = JsonDocument.Parse(json);
-            return document.RootElement is { ValueKind: JsonValueKind.Object } root && root.TryGetProperty("format", out var format)
-                && format.ValueKind == JsonValueKind.Number && format.GetDouble() > BackupPoint.FormatNow
-                    ? throw new BackupException(BackupFault.TooNew, $"the backup in {Target.Location} needs a newer version of Nasgate")
-                    : document.Deserialize(BackupJson.Default.BackupPoint);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    private BackupPoint? Parse(byte[] json) => BackupJson.Read(json, BackupJson.Default.BackupPoint, BackupPoint.FormatNow, Target);
 
     private async Task<(List<FramePlace> Run, byte[]? Bytes)> ReadRunAsync(List<FramePlace> run, CancellationToken cancellation) =>
         (run, await ReadRangeAsync(run[0] with { Length = run[^1].End - run[0].Offset }, cancellation));
