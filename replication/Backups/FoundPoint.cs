@@ -1,5 +1,6 @@
 using Gateway.Replication.Journal;
 using Gateway.Replication.Rows;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 
@@ -32,7 +33,7 @@ public sealed class FoundPoint
     {
         try
         {
-            var outcome = await _chain.Base!.RestoreAsync(slices.Strict, rows, cancellation);
+            var outcome = await _chain.Base!.RestoreAsync(new CheckedSlices(slices.Strict), rows, cancellation);
             if (outcome != StoreOutcome.Ok) throw Damaged(_chain.Points[0].Id, "has a checkpoint that does not match its hash");
             await ReplayAsync(rows, cancellation);
         }
@@ -64,6 +65,18 @@ public sealed class FoundPoint
     private static bool IsOfMalformedRows(Exception error) =>
         error is InvalidDataException or InvariantException or ArgumentException or OverflowException or IndexOutOfRangeException;
 
+    // A thread of the row store reads these rows, where a malformed one would end the process. So they must never get there.
+    private static void Check(RowBatchReader rows)
+    {
+        while (rows.MoveNext())
+        {
+            if (rows.Change != RowChange.Put || rows.Key[0] != 0) continue;
+            if (Snapshot.IsKey(rows.Key)) _ = Snapshot.Read(rows.Key, rows.Value);
+            else if (rows.Key.SequenceEqual(HistoryRow.Key)) _ = HistoryRow.Read(rows.Value);
+            else if (rows.Key.SequenceEqual(Moment.PresentKey)) _ = Moment.ReadPresent(rows.Value);
+        }
+    }
+
     private static BackupException Inconsistent(Exception error) =>
         new(BackupFault.Damaged, $"the backup is inconsistent, or needs a newer version of Nasgate: {error.Message}", error);
 
@@ -93,10 +106,23 @@ public sealed class FoundPoint
             foreach (var entry in entries)
             {
                 if (!JournalChain.Follows(rows.Applied.Chain, entry)) throw Damaged(Id, $"has a gap in its journal at entry {entry.Index}");
+                if (entry.Type == JournalEntryType.Transaction) Check(TransactionRecord.ReadRows(entry.Payload.Span));
                 replay.Stage(entry);
             }
         }
 
         replay.Publish();
+    }
+
+    /// <summary>For the slices of a checkpoint, which are read whole.</summary>
+    private sealed class CheckedSlices(ISliceSource slices) : ISliceSource
+    {
+        public async ValueTask<StoreOutcome> ReadSliceAsync(
+            SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation)
+        {
+            var outcome = await slices.ReadSliceAsync(slice, offset, destination, cancellation);
+            if (CheckpointSlice.TryRead(destination, out var batch)) Check(new RowBatchReader(batch.Span));
+            return outcome;
+        }
     }
 }

@@ -91,7 +91,8 @@ public sealed class PointSearch
 
     private void NoteSkipped(ObjectId id)
     {
-        if (_warnings.Count == 0) _warnings.Add($"{Backup.NameOfPoint(id)} in the backup is missing or damaged, so an earlier point is used.");
+        if (_warnings.Count == 0)
+            _warnings.Add($"{Backup.NameOfPoint(id)} in the backup is missing or damaged, so an earlier point is used.");
     }
 
     // Forged chains may overlap, and must not have a point read more than once.

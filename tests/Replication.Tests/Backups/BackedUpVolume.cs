@@ -14,13 +14,13 @@ internal sealed class BackedUpVolume : IBackupSource, ISliceHold, IAsyncDisposab
 {
     public const string Name = "family-photos";
 
-    private readonly ManualTime _time = new();
+    private readonly ManualTime _time;
     private readonly Random _random = new(1);
     private readonly BackupWriter _writer;
 
-    private BackedUpVolume(Volume volume, VolumeBackup backup, BackupOptions options)
+    private BackedUpVolume(Volume volume, VolumeBackup backup, BackupOptions options, ManualTime time)
     {
-        (Volume, Backup) = (volume, backup);
+        (Volume, Backup, _time) = (volume, backup, time);
         _writer = new BackupWriter(backup, new WriterId(1, 1, 1, 0xFEDCBA9876543210), this, new BackupLabel(Name, Secret), new MemoryRowStore(), options, _time);
     }
 
@@ -34,6 +34,8 @@ internal sealed class BackedUpVolume : IBackupSource, ISliceHold, IAsyncDisposab
 
     public VolumeBackup Backup { get; }
 
+    public ManualTime Time => _time;
+
     public BackupWriter Writer => _writer;
 
     public Dictionary<string, (SliceRef Slice, byte[] Content)> Files { get; } = [];
@@ -45,7 +47,8 @@ internal sealed class BackedUpVolume : IBackupSource, ISliceHold, IAsyncDisposab
     public static async Task<BackedUpVolume> StartAsync(IBackupTarget target, BackupOptions? options = null, VolumeStoreOptions? store = null)
     {
         var backup = await Replication.Backups.Backup.CreateAsync(target, Key, new Guid("11111111-2222-4333-8444-555555555555"), default);
-        var volume = new BackedUpVolume(await Volume.StartAsync(store), backup.Of(Id), options ?? new BackupOptions());
+        var time = new ManualTime();
+        var volume = new BackedUpVolume(await Volume.StartAsync(store, time: time), backup.Of(Id), options ?? new BackupOptions(), time);
         await volume._writer.StartAsync(default);
         return volume;
     }

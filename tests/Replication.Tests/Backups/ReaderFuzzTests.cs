@@ -16,8 +16,8 @@ namespace Gateway.Replication.Tests.Backups;
 /// <summary>Whoever has taken over a server has the key, so a valid tag says nothing about what is in a frame.</summary>
 public sealed partial class ReaderFuzzTests
 {
-    private const int Rounds = 400;
-    private const int RoundsOnDisk = 30;
+    private const int Rounds = 5000;
+    private const int RoundsOnDisk = 2000;
 
     [Test]
     public async Task Any_object_may_be_missing_cut_altered_or_exchanged()
@@ -168,11 +168,13 @@ public sealed partial class ReaderFuzzTests
         sample.Forge(sample.Points[5] with { Journal = [sample.ForgeFrame(frame.WrittenSpan.ToArray())], Position = at });
     });
 
-    [Test]
-    public async Task Rows_that_match_their_hash_may_still_be_malformed()
+    // A checkpoint, and a snapshot, which a thread of the rows on disk would stumble over.
+    [TestCase('k')]
+    [TestCase('n')]
+    public async Task Rows_that_match_their_hash_may_still_be_malformed(char kind)
     {
         var (sample, batch, frame) = (await CopyAsync(), new RowBatchWriter(), new ArrayBufferWriter<byte>());
-        var (last, key) = (sample.Points[5], (byte[])[.. SystemRows.CheckpointPrefix, 1]);
+        var (last, key) = (sample.Points[5], (byte[])[0, (byte)kind, 1]);
         batch.Put(key, [1]);
         var entry = JournalChain.Follow(last.Position.Index, last.Position.Chain, 1, JournalEntryType.Transaction, (byte[])[1, 0, .. batch.Written]);
         JournalFrame.Write(entry, frame);
