@@ -57,7 +57,8 @@ public sealed class BackupInventory
         var points = new ObjectSizes();
         await foreach (var (id, _) in _backup.ListPointsAsync(null, cancellation)) points[id] = 1;
         var (damaged, bytes) = (new List<ObjectId>(), 0L);
-        var chosen = _chain.All.Where(one => (one.Id.Writer.Random % (uint)parts + one.Id.Number) % (uint)parts == (ulong)turn % (uint)parts);
+        var chosen = _chain.All.Where(
+            one => (one.Id.Writer.Random % (uint)parts + one.Id.Number) % (uint)parts == (ulong)turn % (uint)parts);
         await foreach (var (stored, isIntact) in ReadAhead.RunAsync(chosen, CheckAsync, 2L * Pack.BytesMax, cancellation, WeightOf))
         {
             bytes += stored.Bytes;
@@ -67,7 +68,9 @@ public sealed class BackupInventory
         return new CheckResult(damaged, bytes);
 
         async Task<(ObjectSize Stored, bool IsIntact)> CheckAsync(ObjectSize stored, CancellationToken stop) =>
-            (stored, points.Contains(stored.Id) ? (await _backup.ReadPointAsync(stored.Id, stop)).Point is not null : await IsIntactAsync(stored, stop));
+            points.Contains(stored.Id)
+                ? (stored, (await _backup.ReadPointAsync(stored.Id, stop)).Point is not null)
+                : (stored, await IsIntactAsync(stored, stop));
     }
 
     private static long WeightOf(ObjectSize stored) => Math.Max(stored.Bytes, 2L * Pack.BytesMax / RequestsMax);
@@ -103,8 +106,10 @@ public sealed class BackupInventory
 
     private async Task RenewLocksAsync(Predicate<ObjectId> isKept, CancellationToken cancellation)
     {
-        var marker = _backup.Target.ListAsync("", BackupMarker.Name[..^1], cancellation).Take(1).Where(one => one.Name == BackupMarker.Name);
-        await foreach (var some in ListAsync(cancellation).Where(one => isKept(one.Id)).Select(one => one.Stored).Concat(marker).Chunk(RequestsMax))
+        var marker = _backup.Target.ListAsync("", BackupMarker.Name[..^1], cancellation).Take(1)
+            .Where(one => one.Name == BackupMarker.Name);
+        var kept = ListAsync(cancellation).Where(one => isKept(one.Id)).Select(one => one.Stored);
+        await foreach (var some in kept.Concat(marker).Chunk(RequestsMax))
             await Task.WhenAll(some.Select(stored => _backup.Target.RenewLockAsync(stored, cancellation)));
     }
 

@@ -3,7 +3,9 @@ using Gateway.Replication.Slices;
 
 namespace Gateway.Replication.Backups;
 
-/// <summary>Sends one volume to one backup: the journal up to a goal, then the slices that the goal needs, and a point each period.</summary>
+/// <summary>
+/// Sends one volume to one backup: the journal up to a goal, then the slices that the goal needs, and a point each period.
+/// </summary>
 /// <remarks>
 /// One call at a time. Any exception ends the writer. A new one then begins from what the target has, so nothing needs to be undone.
 /// </remarks>
@@ -39,7 +41,8 @@ public sealed class BackupWriter : IDisposable
 
     /// <param name="cache">Rows for the catalog, which nobody else uses. They may be those of an earlier writer of this backup.</param>
     public BackupWriter(
-        VolumeBackup backup, WriterId id, IBackupSource source, BackupLabel label, IRowStore cache, BackupOptions options, TimeProvider time)
+        VolumeBackup backup, WriterId id, IBackupSource source, BackupLabel label, IRowStore cache, BackupOptions options,
+        TimeProvider time)
     {
         (_backup, _source, _label, _options, _time) = (backup, source, label, options, time);
         _catalog = new Catalog(cache) { ComparesChecksums = options.Rules.ComparesChecksums };
@@ -69,7 +72,8 @@ public sealed class BackupWriter : IDisposable
         _base = await _points.StartAsync(cancellation) is { } manifest ? new ChainBase(manifest) : null;
         _needsScan = Tip?.Content is { } content && content.UnsentBytes() + content.LostBytes > 0;
         _catalog.Clear(CatalogRows.WantedKind);
-        CompleteAt = Tip?.Kept.Concat(_points.IsTipDamaged ? [] : [Tip.Chain]).Select(chain => chain.WholeTo).LastOrDefault(to => to is not null);
+        CompleteAt = Tip?.Kept.Concat(_points.IsTipDamaged ? [] : [Tip.Chain]).Select(chain => chain.WholeTo)
+            .LastOrDefault(to => to is not null);
     }
 
     /// <summary>Works for about one period at most. Makes no request if nothing has changed.</summary>
@@ -100,7 +104,9 @@ public sealed class BackupWriter : IDisposable
         return new BackupInventory(_backup, point, _catalog.ReadSizes(), _options.Rules);
     }
 
-    /// <summary>A check has found these objects missing or damaged. If the chain needs one, the next step begins another without them.</summary>
+    /// <summary>
+    /// A check has found these objects missing or damaged. If the chain needs one, the next step begins another without them.
+    /// </summary>
     public void NoteDamage(IEnumerable<ObjectId> objects)
     {
         _damaged.UnionWith(objects.Where(id => _catalog.SizeOf(id) > 0));

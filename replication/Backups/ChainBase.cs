@@ -33,7 +33,8 @@ internal sealed class ChainBase(Checkpoint manifest)
     private static async Task<bool> AddsUpAsync(IBackupSource source, Checkpoint checkpoint, CancellationToken cancellation)
     {
         RowSum sum = default;
-        return await checkpoint.ReadRowsAsync(new LayerReader(source).ReadAsync, rows => sum += RowSum.Of(new RowBatchReader(rows.Span)), cancellation)
+        return await checkpoint.ReadRowsAsync(
+            new LayerReader(source).ReadAsync, rows => sum += RowSum.Of(new RowBatchReader(rows.Span)), cancellation)
             && sum == checkpoint.Sum;
     }
 }

@@ -2,7 +2,9 @@ using Gateway.Replication.Slices;
 
 namespace Gateway.Replication.Backups;
 
-/// <summary>Turns the catalog of a chain into that of its successor. The new chain names only the packs in which it needs a slice.</summary>
+/// <summary>
+/// Turns the catalog of a chain into that of its successor. The new chain names only the packs in which it needs a slice.
+/// </summary>
 internal sealed class Inheritance(Catalog catalog, Backlog backlog, BackupOptions options)
 {
     /// <summary>Fewer tiny packs stay, or the rest of one compaction would be the reason for the next.</summary>

@@ -2,7 +2,9 @@ using ZstdSharp;
 
 namespace Gateway.Replication.Backups;
 
-/// <summary>Puts frames into packs, and stores a few packs at once. One caller at a time. After a failure it can only be disposed.</summary>
+/// <summary>
+/// Puts frames into packs, and stores a few packs at once. One caller at a time. After a failure it can only be disposed.
+/// </summary>
 internal sealed class PackWriter(VolumeBackup backup, WriterId writer, BackupOptions options) : IDisposable
 {
     private const int UploadsMax = 3;

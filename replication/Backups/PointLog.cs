@@ -8,7 +8,8 @@ namespace Gateway.Replication.Backups;
 /// before it reads, and looks for a higher one after each point. So of two writers, at least one sees the other.
 /// </summary>
 /// <remarks>One caller at a time. After a failure it must not be used again.</remarks>
-internal sealed class PointLog(VolumeBackup backup, WriterId writer, Catalog catalog, PackWriter packs, BackupOptions options, TimeProvider time)
+internal sealed class PointLog(
+    VolumeBackup backup, WriterId writer, Catalog catalog, PackWriter packs, BackupOptions options, TimeProvider time)
 {
     private List<BackupChain> _kept = [];
     private long _startAge;
@@ -55,7 +56,9 @@ internal sealed class PointLog(VolumeBackup backup, WriterId writer, Catalog cat
         (Tip, IsTipDamaged) = (null, false);
     }
 
-    /// <summary>Stores all packs and then the point. When it returns, the point may be reported, and what it lacks may be deleted.</summary>
+    /// <summary>
+    /// Stores all packs and then the point. When it returns, the point may be reported, and what it lacks may be deleted.
+    /// </summary>
     /// <exception cref="BackupException">Among others: a higher writer has begun.</exception>
     public async Task<BackupPoint> AddAsync(PointDraft draft, CancellationToken cancellation)
     {
@@ -96,7 +99,8 @@ internal sealed class PointLog(VolumeBackup backup, WriterId writer, Catalog cat
         var objects = new ObjectSizes();
         var isKnown = await ChainSummary.ReadAsync(backup, _kept[at], objects, cancellation)
             && await ChainSummary.ReadAsync(backup, _kept[at + 1], objects, cancellation);
-        _kept[at] = Retention.Merge(_kept[at], _kept[at + 1], isKnown ? await ChainSummary.WriteAsync(objects.All, packs, cancellation) : null);
+        _kept[at] = Retention.Merge(
+            _kept[at], _kept[at + 1], isKnown ? await ChainSummary.WriteAsync(objects.All, packs, cancellation) : null);
         _kept.RemoveAt(at + 1);
     }
 

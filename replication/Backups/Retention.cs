@@ -1,6 +1,8 @@
 namespace Gateway.Replication.Backups;
 
-/// <summary>Decides which chains stay. A chain expires only some time after a later one has become whole, so the last whole one never does.</summary>
+/// <summary>
+/// Decides which chains stay. A chain expires only some time after a later one has become whole, so the last whole one never does.
+/// </summary>
 internal static class Retention
 {
     /// <summary>The chain after one more point.</summary>
@@ -11,7 +13,8 @@ internal static class Retention
 
         // Not only a later month: after a clock that was years ahead, no month would be kept any more.
         var month = time.UtcDateTime.Year * 12 + time.UtcDateTime.Month;
-        var isFirstOfMonth = kept.All(earlier => earlier.Month != month) && !IsIn(month, kept.LastOrDefault(one => one.WholeTo is not null));
+        var isFirstOfMonth = kept.All(earlier => earlier.Month != month)
+            && !IsIn(month, kept.LastOrDefault(one => one.WholeTo is not null));
         return chain with { WholeFrom = chain.WholeFrom ?? time, WholeTo = time, Month = isFirstOfMonth ? month : chain.Month };
     }
 
@@ -25,7 +28,8 @@ internal static class Retention
         return all.FindAll(chain => monthly.Contains(chain.First) || !IsOld(chain));
 
         bool IsOld(BackupChain chain) =>
-            (options.Rules.ExpiresBySuccessor ? chain.ReplacedAge : chain.ChangedAge) is { } since && age - since > options.Keep.TotalSeconds;
+            (options.Rules.ExpiresBySuccessor ? chain.ReplacedAge : chain.ChangedAge) is { } since
+            && age - since > options.Keep.TotalSeconds;
     }
 
     /// <summary>The first of two neighbours that are to be kept as one; null while the list is short enough.</summary>
@@ -49,7 +53,8 @@ internal static class Retention
         Summary = summary,
     };
 
-    private static bool IsIn(int month, BackupChain? chain) => chain?.WholeTo?.UtcDateTime is { } time && time.Year * 12 + time.Month == month;
+    private static bool IsIn(int month, BackupChain? chain) =>
+        chain?.WholeTo?.UtcDateTime is { } time && time.Year * 12 + time.Month == month;
 
     // By count, so a jump of the clock costs one month at most.
     private static HashSet<ObjectId> FindMonthly(IEnumerable<BackupChain> chains, BackupOptions options) =>

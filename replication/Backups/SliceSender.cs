@@ -20,7 +20,8 @@ internal sealed class SliceSender(IBackupSource source, PackWriter packs, Catalo
     public long Repacked { get; private set; }
 
     /// <param name="goesOn">Asked after each slice.</param>
-    public async Task<SendOutcome> SendAsync(IEnumerable<WantedSlice> slices, ISliceHold hold, Func<bool> goesOn, CancellationToken cancellation)
+    public async Task<SendOutcome> SendAsync(
+        IEnumerable<WantedSlice> slices, ISliceHold hold, Func<bool> goesOn, CancellationToken cancellation)
     {
         var result = SendOutcome.Sent;
         await foreach (var (wanted, outcome, buffer) in ReadAhead.RunAsync(slices, ReadAsync, AheadBytes, cancellation, WeightOf))
@@ -39,7 +40,8 @@ internal sealed class SliceSender(IBackupSource source, PackWriter packs, Catalo
 
     private static long WeightOf(WantedSlice wanted) => Math.Max(wanted.Slice.Length, AheadBytesMin);
 
-    private async Task<(WantedSlice Wanted, StoreOutcome Outcome, byte[] Buffer)> ReadAsync(WantedSlice wanted, CancellationToken cancellation)
+    private async Task<(WantedSlice Wanted, StoreOutcome Outcome, byte[] Buffer)> ReadAsync(
+        WantedSlice wanted, CancellationToken cancellation)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(wanted.Slice.Length);
         var content = buffer.AsMemory(0, wanted.Slice.Length);

@@ -30,7 +30,8 @@ internal sealed record StoredChain(VolumeBackup Backup, IReadOnlyList<StoredPoin
     {
         var (points, first, expected) = (new List<StoredPoint> { tip }, tip.Point!.Chain.First, tip.Point.Previous);
         ObjectId? damaged = null;
-        await foreach (var stored in backup.ReadPointsAsync(listed.Where(id => id.Number != 0 && id >= first && id < tip.Id).Reverse(), cancellation))
+        var earlier = listed.Where(id => id.Number != 0 && id >= first && id < tip.Id).Reverse();
+        await foreach (var stored in backup.ReadPointsAsync(earlier, cancellation))
         {
             if (expected is not { } wanted || stored.Id > wanted || stored.Point?.Chain.First != first) continue;
 

@@ -9,7 +9,7 @@ namespace Gateway.Replication.Disks;
 /// </summary>
 public sealed class DirectoryLock : IDisposable
 {
-    internal const string FileName = "lock";
+    public const string FileName = "lock";
 
     private readonly SafeFileHandle _file;
 

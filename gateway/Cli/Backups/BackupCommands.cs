@@ -11,13 +11,17 @@ namespace Gateway.Cli.Backups;
 internal sealed class BackupCommands(Verbs verbs)
 {
     private readonly PlaceOptions _place = new();
-    private readonly Argument<string?> _name = new("NAME") { Description = "the backup, if there are several", Arity = ArgumentArity.ZeroOrOne };
+    private readonly Argument<string?> _name =
+        new("NAME") { Description = "the backup, if there are several", Arity = ArgumentArity.ZeroOrOne };
     private readonly Option<string?> _newName = Verbs.Option<string?>("--name", "by default the last part of the location", "NAME");
     private readonly Option<TimeSpan?> _keep = ValueOptions.Duration("--keep", "how long earlier states can be restored; 30 days at first");
     private readonly Option<int?> _monthly = ValueOptions.Count("--monthly", "also keep the first state of so many months");
-    private readonly Option<TimeSpan?> _lock = ValueOptions.Duration("--lock", "let nobody delete what is kept for so long; needs object lock");
-    private readonly Option<double?> _rate = Verbs.Option<double?>("--rate", "the most that a gateway sends in a second; 0 for no limit", "MIB");
-    private readonly Option<TimeSpan?> _warn = ValueOptions.Duration("--warn-after", "alert at this age; an hour, or 8 days for a directory");
+    private readonly Option<TimeSpan?> _lock =
+        ValueOptions.Duration("--lock", "let nobody delete what is kept for so long; needs object lock");
+    private readonly Option<double?> _rate =
+        Verbs.Option<double?>("--rate", "the most that a gateway sends in a second; 0 for no limit", "MIB");
+    private readonly Option<TimeSpan?> _warn =
+        ValueOptions.Duration("--warn-after", "alert at this age; an hour, or 8 days for a directory");
     private readonly Option<bool> _all = Verbs.Option<bool>("--all", "read all of the present state, and not only a sample");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
 
@@ -29,7 +33,8 @@ internal sealed class BackupCommands(Verbs verbs)
     {
         var command = new Command("backup", "Back up all volumes continuously, and restore them")
         {
-            verbs.Make("add", "Back up all volumes to a directory or bucket", [_place.Location, _newName, .. Settings, verbs.Json], AddAsync),
+            verbs.Make(
+                "add", "Back up all volumes to a directory or bucket", [_place.Location, _newName, .. Settings, verbs.Json], AddAsync),
             verbs.Make("list", "List the backups, and how far they are", [verbs.Json], run => run.GatherAsync<BackupReport>(
                 $"GET backups", "name,location,state", backup => [backup.Name, backup.Location, BackupText.StateOf(backup)])),
             verbs.Make("show", "Show a backup and its settings", [_name, verbs.Json], ShowAsync),
@@ -47,7 +52,8 @@ internal sealed class BackupCommands(Verbs verbs)
 
     private static long? SecondsOf(TimeSpan? duration) => (long?)duration?.TotalSeconds;
 
-    private static IEnumerable<string> VolumesOf(BackupReport backup) => backup.Volumes.Select(one => one.Volume).Concat(backup.UnknownVolumes);
+    private static IEnumerable<string> VolumesOf(BackupReport backup) =>
+        backup.Volumes.Select(one => one.Volume).Concat(backup.UnknownVolumes);
 
     private static async Task KeyAsync(Invocation run)
     {
@@ -96,7 +102,8 @@ internal sealed class BackupCommands(Verbs verbs)
         var asked = ReadSettings(run, new NewBackup(_place.Read(run.Parse).Location, run.Get(_newName)));
         var added = await run.AskAsync<AddedBackup>($"POST backups", asked);
         run.Report(
-            added, $"Added the backup {added.Backup.Name} in {added.Backup.Location}. Its recovery key is:", "", $"  {added.RecoveryKey}", "",
+            added, $"Added the backup {added.Backup.Name} in {added.Backup.Location}. Its recovery key is:",
+            "", $"  {added.RecoveryKey}", "",
             "Print the key, and keep it in another building. Without it, nobody can read the backup.",
             $"To wait until all is sent: {run.FormatCommand($"backup sync {added.Backup.Name}")}");
     }

@@ -15,13 +15,15 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
 {
     private readonly PlaceOptions _place = new();
     private readonly Argument<string> _target = Verbs.Argument("TARGET", "a new or empty directory for the files");
-    private readonly Option<string?> _keyFile = Verbs.Option<string?>("--key-file", "a file with the recovery key; otherwise it is asked for", "FILE");
+    private readonly Option<string?> _keyFile =
+        Verbs.Option<string?>("--key-file", "a file with the recovery key; otherwise it is asked for", "FILE");
     private readonly Option<long?> _at = ValueOptions.Time("--at", "the last state up to this time, instead of the latest");
     private readonly Option<string?> _volume = Verbs.Option<string?>("--volume", "only this volume", "NAME");
     private readonly Option<bool> _partial = Verbs.Option<bool>("--partial", "accept a state whose content was not all sent");
     private readonly Option<string?> _path = Verbs.Option<string?>("--path", "copy only this directory or file of the volume", "PATH");
     private readonly Option<int?> _nodes = ValueOptions.Count("--nodes", "the number of nodes, as for up; 3 by default");
-    private readonly Option<bool> _newSecret = Verbs.Option<bool>("--new-secret", "after a break-in: drop the secret, passwords and tokens");
+    private readonly Option<bool> _newSecret =
+        Verbs.Option<bool>("--new-secret", "after a break-in: drop the secret, passwords and tokens");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
 
     private delegate Task<int> Reading(ParseResult parse, Opened opened, CancellationToken stop);
@@ -50,7 +52,8 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
     {
         var command = new Command(name, description) { _place.Location };
         foreach (var argument in symbols.OfType<Argument>()) command.Add(argument);
-        foreach (var option in (Option[])[_keyFile, _at, _volume, .. symbols.OfType<Option>(), .. _place.Options, common.Json]) command.Add(option);
+        foreach (var option in (Option[])[_keyFile, _at, _volume, .. symbols.OfType<Option>(), .. _place.Options, common.Json])
+            command.Add(option);
 
         // On another thread, because signals are handled only once the command waits.
         command.SetAction((parse, stop) => Task.Run(() => RunAsync(parse, check, read, stop), stop));
@@ -82,7 +85,8 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
         try
         {
             return parse.GetValue(_keyFile) is { } file ? WrittenText.ReadFile(file)
-                : Console.IsInputRedirected ? Console.In.ReadLine() ?? throw new SettingException("the recovery key is missing: give --key-file")
+                : Console.IsInputRedirected
+                    ? Console.In.ReadLine() ?? throw new SettingException("the recovery key is missing: give --key-file")
                 : Terminal.OpenForPrompts().Prompt(new TextPrompt<string>("Recovery key:"));
         }
         catch (InvalidDataException error)
@@ -98,11 +102,13 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
             from search in volumes.OrderBy(search => search.Head.Volume, StringComparer.Ordinal)
             from chain in search.Chains
             select new PointSpan(
-                search.Head.Volume, search.Backup.Volume, chain.WholeFrom ?? chain.Began, chain.WholeTo ?? chain.Began, chain.WholeTo is not null))
+                search.Head.Volume, search.Backup.Volume, chain.WholeFrom ?? chain.Began, chain.WholeTo ?? chain.Began,
+                chain.WholeTo is not null))
             .ToList();
 
         // Rounded up, so that --at finds the point by the printed time.
-        Output.Write(parse.GetValue(common.Json), spans, volumes.SelectMany(search => search.Warnings).Select(line => $"Warning: {line}").Concat(
+        Output.Write(
+            parse.GetValue(common.Json), spans, volumes.SelectMany(search => search.Warnings).Select(line => $"Warning: {line}").Concat(
             spans.Select(span => $"{span.Volume}: {BackupText.Time(span.From.AddSeconds(1))} to {BackupText.Time(span.To.AddSeconds(1))}"
                 + (span.IsWhole ? "" : ", only with --partial"))));
         return ExitCode.Success;
@@ -117,13 +123,16 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
         return report.Complete ? ExitCode.Success : ExitCode.Failure;
     }
 
-    private string FindData(ParseResult parse) => new Deployment.RecoveryFiles(common).FindData(parse, common.OpenSources(parse, environment));
+    private string FindData(ParseResult parse) =>
+        new Deployment.RecoveryFiles(common).FindData(parse, common.OpenSources(parse, environment));
 
     private void CheckRestore(ParseResult parse)
     {
-        if (parse.GetValue(_nodes) is not (null or 1 or 3 or 5 or 7)) throw new SettingException("--nodes must be an odd number from 1 to 7");
+        if (parse.GetValue(_nodes) is not (null or 1 or 3 or 5 or 7))
+            throw new SettingException("--nodes must be an odd number from 1 to 7");
         BackupRestore.RequireEmpty(FindData(parse));
-        const string question = "With a new secret, users need new passwords, and tokens, backups and the domain must be set up again. Go on?";
+        const string question =
+            "With a new secret, users need new passwords, and tokens, backups and the domain must be set up again. Go on?";
         if (parse.GetValue(_newSecret) && !parse.GetValue(_yes) && !Consent.Ask(question, Console.In, Console.Error))
             throw new SettingException("nothing was changed; --yes does it without asking", ErrorCode.Conflict);
     }

@@ -32,7 +32,8 @@ internal static class BackupText
         ("keep", Duration(backup.KeepSeconds)), ("monthly", backup.Months),
         ("rate", backup.BytesPerSecond == 0 ? "no limit" : $"{StatusTables.Size(backup.BytesPerSecond)}/s"),
         ("warn after", Duration(backup.WarnAfterSeconds)),
-        .. backup.Volumes.Select(volume => ($"volume {volume.Volume}", (object?)StateOf(backup with { Volumes = [volume], UnknownVolumes = [] }))),
+        .. backup.Volumes.Select(
+            volume => ($"volume {volume.Volume}", (object?)StateOf(backup with { Volumes = [volume], UnknownVolumes = [] }))),
     ];
 
     public static IEnumerable<string> Describe(BackupCheckReport check)
@@ -40,7 +41,8 @@ internal static class BackupText
         foreach (var name in check.Damaged) yield return $"missing or damaged: {name}";
         var rebuilt = check.HasRebuilt ? "the metadata was rebuilt" : "the metadata was not rebuilt";
         var result = check.DamagedObjects == 0 ? "no damage found" : $"{check.DamagedObjects} objects are missing or damaged";
-        yield return $"{check.Volume}: {result}; {StatusTables.Size(check.ReadBytes)} of {StatusTables.Size(check.StoredBytes)} read, {rebuilt}.";
+        var read = $"{StatusTables.Size(check.ReadBytes)} of {StatusTables.Size(check.StoredBytes)} read";
+        yield return $"{check.Volume}: {result}; {read}, {rebuilt}.";
         if (check.DamagedObjects > 0) yield return "The present state is sent again. Earlier states that need these objects stay damaged.";
     }
 

@@ -23,11 +23,14 @@ internal sealed class PlaceOptions
     {
         var location = parse.GetRequiredValue(Location);
         if (location.Length == 0) throw new SettingException("LOCATION must not be empty");
-        return ReadAccess(parse) with { Location = location.Contains("://", StringComparison.Ordinal) ? location : Path.GetFullPath(location) };
+        var isUrl = location.Contains("://", StringComparison.Ordinal);
+        return ReadAccess(parse) with { Location = isUrl ? location : Path.GetFullPath(location) };
     }
 
     /// <summary>Without a location.</summary>
     public BackupPlace ReadAccess(ParseResult parse) => new(
         "", parse.GetValue(_endpoint), parse.GetValue(_region),
-        parse.GetValue(_credentials) is { } file && CredentialsFile.Read(file, "ID:SECRET") is var key ? $"{key.User}:{key.Password}" : null);
+        parse.GetValue(_credentials) is { } file && CredentialsFile.Read(file, "ID:SECRET") is var key
+            ? $"{key.User}:{key.Password}"
+            : null);
 }

@@ -85,7 +85,8 @@ internal sealed class ExtractCommand(CommonSettings common)
         // On another thread, because signals are handled only once the command waits.
         var report = await Task.Run(() => extractor.RunAsync(stop), stop);
         var origin = Invariant($"The last change that this node has is from {report.LastChange:u}. Other nodes may have later ones.");
-        Output.Write(parse.GetValue(common.Json), report, Describe(report, origin, "If you have another node's directory, extract it too."));
+        Output.Write(
+            parse.GetValue(common.Json), report, Describe(report, origin, "If you have another node's directory, extract it too."));
         return report.Complete ? ExitCode.Success : ExitCode.Failure;
     }
 }

@@ -34,7 +34,9 @@ internal static class BackupAlerts
         if (now - (progress.CompleteAt ?? backup.Added) > backup.WarnAfter())
         {
             var age = progress.CompleteAt is { } at ? $"is from {PointInTimeText.Format(at.ToUnixTimeSeconds())}" : "is not complete yet";
-            var advice = progress.Problem is { } problem ? $"It fails: {PlainText.Of(problem)}" : "See nasgate backup show for what is left.";
+            var advice = progress.Problem is { } problem
+                ? $"It fails: {PlainText.Of(problem)}"
+                : "See nasgate backup show for what is left.";
             yield return AlertRule.BackupLate.Raise(subject, $"{what} {age}", advice);
         }
 
@@ -43,9 +45,11 @@ internal static class BackupAlerts
 
     private static (string Summary, string Remedy)? FindFault(BackupProgress progress) => progress switch
     {
-        { IsSuperseded: true } => ("was taken over by another site", "If that is the real site now, stop this one. Otherwise add a new backup."),
+        { IsSuperseded: true } =>
+            ("was taken over by another site", "If that is the real site now, stop this one. Otherwise add a new backup."),
         { LostBytes: > 0 } => ("lacks content that the volume has lost", "Run nasgate verify to list the files."),
-        { DamagedObjects: > 0 } => ("has missing or damaged objects", "The present state is sent again, but earlier ones may be lost. Check the target."),
+        { DamagedObjects: > 0 } =>
+            ("has missing or damaged objects", "The present state is sent again, but earlier ones may be lost. Check the target."),
         { CheckProblem: { } problem } => ("cannot be checked and cleaned", PlainText.Of(problem)),
         _ => null,
     };

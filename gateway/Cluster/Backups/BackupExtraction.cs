@@ -59,7 +59,8 @@ internal sealed class BackupExtraction(Backup backup, PointChoice choice, string
         };
         report.Warnings.AddRange(PointChoice.WarnOf(search, point.Point));
         report.NotCopied.Snapshots = Snapshot.ReadAll(rows).Count;
-        VolumeExtraction.CopyFiles(rows, (slice, offset, bytes) => TryRead(slices, rows, slice, offset, bytes, stop), target, path, report, stop);
+        VolumeExtraction.CopyFiles(
+            rows, (slice, offset, bytes) => TryRead(slices, rows, slice, offset, bytes, stop), target, path, report, stop);
         if (slices.Problem is { } problem) report.Warnings.Add($"{problem} in the backup is missing or damaged.");
         return report;
     }

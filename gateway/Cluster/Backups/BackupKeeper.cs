@@ -25,7 +25,8 @@ internal sealed class BackupKeeper : IAsyncDisposable
         Site = site;
         Restored = new RestoredVolumes(site);
         _watch = new ControlWatch(
-            site.Control, ControlKeys.Backups, (view, _) => LearnAsync(view.Values.GetValueOrDefault(ControlKeys.Backups)), site.Loops, site.Logger);
+            site.Control, ControlKeys.Backups, (view, _) => LearnAsync(view.Values.GetValueOrDefault(ControlKeys.Backups)),
+            site.Loops, site.Logger);
     }
 
     public BackupSite Site { get; }
@@ -39,10 +40,14 @@ internal sealed class BackupKeeper : IAsyncDisposable
     public BackupRun? Find(BackupEntry backup, string volume) => _runs.GetValueOrDefault((backup.Id, volume));
 
     public List<BackupProgress> ProgressOf(BackupEntry backup) =>
-        [.. _runs.Where(run => run.Key.Backup == backup.Id).Select(run => run.Value.Progress).OrderBy(one => one.Volume, StringComparer.Ordinal)];
+    [
+        .. _runs.Where(run => run.Key.Backup == backup.Id).Select(run => run.Value.Progress)
+            .OrderBy(one => one.Volume, StringComparer.Ordinal),
+    ];
 
     /// <summary>Puts a change into effect before the watch reports it.</summary>
-    public async Task ReadAsync(CancellationToken cancellation) => await LearnAsync(await Site.Control.ReadAsync(ControlKeys.Backups, cancellation));
+    public async Task ReadAsync(CancellationToken cancellation) =>
+        await LearnAsync(await Site.Control.ReadAsync(ControlKeys.Backups, cancellation));
 
     /// <summary>Backs a volume up while the server runs.</summary>
     public IVolumeServer Wrap(string volume, IVolumeServer server) => new BackedUpVolume(volume, server, this);

@@ -16,7 +16,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Cluster.Backups;
 
-/// <summary>Makes an empty directory the data directory of a single machine, with the metadata of a backup. It never writes to that.</summary>
+/// <summary>
+/// Makes an empty directory the data directory of a single machine, with the metadata of a backup. It never writes to that.
+/// </summary>
 /// <param name="data">Absolute, without a slash at the end.</param>
 internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKey key, string data, TimeProvider time)
 {
@@ -42,7 +44,8 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
     public static void RequireEmpty(string data)
     {
         if (File.Exists(data) || Directory.Exists(data) && ListEntries(data).Any())
-            throw new OperationException(ErrorCode.AlreadyExists, $"{data} is not empty: a backup is restored into a new or empty directory");
+            throw new OperationException(
+                ErrorCode.AlreadyExists, $"{data} is not empty: a backup is restored into a new or empty directory");
     }
 
     /// <summary>After a failure the directory is empty again.</summary>
@@ -84,7 +87,8 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
         foreach (var search in searches)
         {
             if (IsDeleted(search)) continue;
-            if (await search.FindAsync(Choice.MayBePartial, stop) is { } point) await RestoreAsync(search, point, former, cluster.Cluster, stop);
+            if (await search.FindAsync(Choice.MayBePartial, stop) is { } point)
+                await RestoreAsync(search, point, former, cluster.Cluster, stop);
             else if (!(search.Chains[0].Began > Choice.At)) throw Choice.Explain(search);
             else _warnings.Add($"Volume {search.Head.Volume} is left out: its first point is later.");
         }
@@ -101,7 +105,8 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
         _warnings.AddRange(values.Closed.Select(name => $"The exports and shares of volume {name} are unknown, so it has none."));
         _warnings.AddRange((_saved?.Values.Volumes.Keys ?? []).Except(_volumes.Select(one => one.Name)).Order(StringComparer.Ordinal)
             .Select(name => $"Volume {name} is not restored."));
-        return new RestoreReport(data, [.. _volumes.Select(one => new RestoredPoint(one.Name, one.Point.Time, one.Point.Content.IsWhole()))], _warnings);
+        return new RestoreReport(
+            data, [.. _volumes.Select(one => new RestoredPoint(one.Name, one.Point.Time, one.Point.Content.IsWhole()))], _warnings);
     }
 
     // A backup keeps the folder of a deleted volume. The records of a volume that was written later do not have it.
@@ -112,7 +117,8 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
     private async Task RestoreAsync(PointSearch search, FoundPoint point, ClusterSecret former, Guid cluster, CancellationToken stop)
     {
         var (id, name) = (point.Backup.Volume, point.Point.Volume);
-        if (VolumeName.Problem(name) is not null) throw new BackupException(BackupFault.Damaged, "a volume in the backup has an invalid name");
+        if (VolumeName.Problem(name) is not null)
+            throw new BackupException(BackupFault.Damaged, "a volume in the backup has an invalid name");
         using var files = new CatalogFiles(RestoredContent.DirectoryOf(data, id));
         using var rows = LmdbRowStore.Open(Path.Join(data, "gateway", "rows", $"{id:D}"));
         await using (var slices = await point.OpenSlicesAsync(files.Open("catalog"), () => files.Open("newest"), stop))
@@ -123,7 +129,8 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
 
         using (var view = rows.OpenSnapshot())
         {
-            if (new RecordsSeal(former).Open(RecordsRow.Read(view)) is { IsPartial: false } saved && !(_saved?.SavedAt >= saved.SavedAt)) _saved = saved;
+            if (new RecordsSeal(former).Open(RecordsRow.Read(view)) is { IsPartial: false } saved && !(_saved?.SavedAt >= saved.SavedAt))
+                _saved = saved;
         }
 
         var seed = new VolumeSeed(id, rows, time)

@@ -150,7 +150,8 @@ internal sealed class BackupRun : IAsyncDisposable
             Problem = null,
         };
         if (complete is not { } at) return;
-        if (before.CompleteAt is null || before.Problem is not null) Log.BackupComplete(_task.Site.Logger, _task.Entry.Name, _task.Volume, at);
+        if (before.CompleteAt is null || before.Problem is not null)
+            Log.BackupComplete(_task.Site.Logger, _task.Entry.Name, _task.Volume, at);
         bool isAwaited;
         lock (_syncs) isAwaited = _syncs.Exists(sync => sync.At <= at);
         if (isAwaited || _recorded is not { } recorded || (at - recorded).Duration() >= RecordPeriod) await RecordAsync(at, stop);

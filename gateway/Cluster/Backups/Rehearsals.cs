@@ -47,7 +47,8 @@ internal static class Rehearsals
             }
         }
 
-        await RestoredRecord.In(control).ChangeAsync(known => known is null ? null : (known with { Withheld = null }).UnlessDone(), cancellation);
+        await RestoredRecord.In(control).ChangeAsync(
+            known => known is null ? null : (known with { Withheld = null }).UnlessDone(), cancellation);
         return true;
     }
 

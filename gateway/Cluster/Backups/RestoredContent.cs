@@ -35,7 +35,9 @@ internal sealed class RestoredContent(BackupSite site, Guid volume) : IRestoredC
         using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellation);
         try
         {
-            var content = await OpenAsync().WaitAsync(either.Token) is { } slices ? await slices.ReadAsync(slice, isBulk, either.Token) : null;
+            var content = await OpenAsync().WaitAsync(either.Token) is { } slices
+                ? await slices.ReadAsync(slice, isBulk, either.Token)
+                : null;
             Problem = null;
             return (content is null ? StoreOutcome.Damaged : StoreOutcome.Ok, content);
         }

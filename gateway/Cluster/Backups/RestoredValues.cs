@@ -34,7 +34,8 @@ internal sealed class RestoredValues(SavedRecords? saved, Guid former, ClusterSe
         };
         live = live.With(ControlKeys.Restored, Write(restored))
             .With(ClusterRecord.Key, Write(new ClusterRecord { Format = BackupsRecord.Need.Format, Cluster = secret.Cluster }));
-        return volumes.Aggregate(live, (all, one) => all.With(VolumeRecords.Prefix + one.Name, Encoding.UTF8.GetString(VolumeRecords.ToUtf8(one.Record))));
+        return volumes.Aggregate(
+            live, (all, one) => all.With(VolumeRecords.Prefix + one.Name, Encoding.UTF8.GetString(VolumeRecords.ToUtf8(one.Record))));
     }
 
     private static string Write<T>(T value) => ClusterJson.Write(value, ClusterJson.TypeWithDefaults<T>());

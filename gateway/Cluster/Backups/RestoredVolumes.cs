@@ -72,8 +72,9 @@ internal sealed class RestoredVolumes : IAsyncDisposable
 
         _tidied = record;
         if (record is null or { Volumes.IsEmpty: true }) return Timeout.InfiniteTimeSpan;
-        foreach (var (name, volume) in _served.Where(pair => record.Volumes.ContainsKey(pair.Value.Record.VolumeId) && pair.Value.HasAllCopies))
+        foreach (var (name, volume) in _served)
         {
+            if (!record.Volumes.ContainsKey(volume.Record.VolumeId) || !volume.HasAllCopies) continue;
             await RestoredRecord.In(_site.Control).ChangeAsync(
                 known => known is null ? null : (known with { Volumes = known.Volumes.Remove(volume.Record.VolumeId) }).UnlessDone(), stop);
             Log.CopiedBack(_site.Logger, name);

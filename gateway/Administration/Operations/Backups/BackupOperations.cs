@@ -66,7 +66,8 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
             await gateway.Control.DeleteAsync(key, cancellation);
     }
 
-    public async Task<RecoveryKeyReport> GetKeyAsync(CancellationToken cancellation) => new(KeyOf(await _record.FindAsync(cancellation)).Reveal());
+    public async Task<RecoveryKeyReport> GetKeyAsync(CancellationToken cancellation) =>
+        new(KeyOf(await _record.FindAsync(cancellation)).Reveal());
 
     /// <summary>Flushes buffered writes and the cluster's records, and waits for a whole point with them.</summary>
     public async Task<BackupProgress> SyncAsync(string name, string volume, CancellationToken cancellation)
@@ -86,7 +87,8 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
         await AwaitAsync(checking, volume, cancellation);
         var found = await checking;
         return new BackupCheckReport(
-            volume, found.StoredBytes, found.ReadBytes, found.HasRebuilt, found.Damaged.Count, [.. found.Damaged.Take(DamagedShown).Select(id => $"{id}")]);
+            volume, found.StoredBytes, found.ReadBytes, found.HasRebuilt, found.Damaged.Count,
+            [.. found.Damaged.Take(DamagedShown).Select(id => $"{id}")]);
     }
 
     public async Task ResumeAsync(CancellationToken cancellation)
@@ -122,13 +124,17 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
             throw OperationException.Conflict($"{added.Place} has the backup {same.Name}, or a copy of it", "remove that one first");
         if (record.Backups.Exists(backup => backup.Name == added.Name))
             throw OperationException.AlreadyExists("backup", added.Name, "give the new one another --name");
-        return record.Backups.Count < BackupsRecord.BackupsMax ? record : throw OperationException.LimitExceeded(BackupsRecord.BackupsMax, "backups");
+        return record.Backups.Count < BackupsRecord.BackupsMax
+            ? record
+            : throw OperationException.LimitExceeded(BackupsRecord.BackupsMax, "backups");
     }
 
     // The cleaning deletes only names of its own, but a mistyped location should not get a marker among other files.
     private static async Task<Backup> CreateAsync(IBackupTarget target, RecoveryKey key, CancellationToken cancellation) =>
-        await target.ListAsync("", "", cancellation).AnyAsync(stored => !stored.Name.StartsWith("probe/", StringComparison.Ordinal), cancellation)
-            ? throw OperationException.Conflict($"{target.Location} has other files", $"name a new place, such as {target.Location.TrimEnd('/')}/nasgate")
+        await target.ListAsync("", "", cancellation).AnyAsync(
+            stored => !stored.Name.StartsWith("probe/", StringComparison.Ordinal), cancellation)
+            ? throw OperationException.Conflict(
+                $"{target.Location} has other files", $"name a new place, such as {target.Location.TrimEnd('/')}/nasgate")
             : await Backup.CreateAsync(target, key, new Guid(RandomNumberGenerator.GetBytes(16)), cancellation);
 
     [GeneratedRegex(@"\A[a-z0-9][a-z0-9_-]{0,31}\z")]

@@ -16,7 +16,8 @@ internal sealed record BackupReport(
         UnknownVolumes.Count == 0 && Volumes.All(one => one.CompleteAt is not null) ? Volumes.Min(one => one.CompleteAt) : null;
 
     public static BackupReport Of(BackupEntry backup, IReadOnlyList<BackupProgress> served, IEnumerable<string> volumes) => new(
-        backup.Name, backup.Place.Location, backup.Place.Endpoint, backup.Place.Region, backup.KeepSeconds, backup.Months, backup.LockSeconds,
+        backup.Name, backup.Place.Location, backup.Place.Endpoint, backup.Place.Region, backup.KeepSeconds, backup.Months,
+        backup.LockSeconds,
         backup.BytesPerSecond, (long)backup.WarnAfter().TotalSeconds, served)
     {
         UnknownVolumes = [.. volumes.Except(served.Select(one => one.Volume))],
@@ -25,7 +26,8 @@ internal sealed record BackupReport(
     /// <summary>Joins the reports of all gateways.</summary>
     public static IEnumerable<BackupReport> Merge(IEnumerable<BackupReport> reports) =>
         from same in reports.GroupBy(report => report.Name)
-        let served = same.SelectMany(report => report.Volumes).DistinctBy(one => one.Volume).OrderBy(one => one.Volume, StringComparer.Ordinal).ToList()
+        let served = same.SelectMany(report => report.Volumes).DistinctBy(one => one.Volume)
+            .OrderBy(one => one.Volume, StringComparer.Ordinal).ToList()
         select same.First() with
         {
             Volumes = served,
@@ -41,4 +43,5 @@ internal sealed record RecoveryKeyReport(string RecoveryKey);
 /// <summary>The result of a check of one volume's backup.</summary>
 /// <param name="Damaged">The first of the objects that are missing, cut or altered.</param>
 /// <param name="HasRebuilt">The metadata was rebuilt from the backup alone. That needs space in the data directory.</param>
-internal sealed record BackupCheckReport(string Volume, long StoredBytes, long ReadBytes, bool HasRebuilt, int DamagedObjects, IReadOnlyList<string> Damaged);
+internal sealed record BackupCheckReport(
+    string Volume, long StoredBytes, long ReadBytes, bool HasRebuilt, int DamagedObjects, IReadOnlyList<string> Damaged);
