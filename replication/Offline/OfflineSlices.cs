@@ -2,7 +2,6 @@ using System.Buffers;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
-using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Offline;
 

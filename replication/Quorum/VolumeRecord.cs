@@ -77,6 +77,10 @@ public sealed record VolumeRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ulong RestoredBefore { get; init; }
 
+    /// <summary>The last class of the layout that a restore has dropped. Files still have these numbers, so they are not used again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public byte RestoredLastClass { get; init; }
+
     /// <summary>True if the data members have the slices of the tray while it has no row. A restore drops the rows of all trays.</summary>
     public bool BeganOnMembers(TrayId tray) => tray.BeganOnMembers || tray.Epoch < RestoredBefore;
 

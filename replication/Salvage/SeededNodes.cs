@@ -1,11 +1,9 @@
 using Gateway.Replication.Checksums;
-using Gateway.Replication.Disks;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Nodes;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
-using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Salvage;

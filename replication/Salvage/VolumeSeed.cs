@@ -41,8 +41,8 @@ public sealed class VolumeSeed(Guid volume, IRowStore rows, TimeProvider time)
         var (era, start) = (RecoveryEra.Next(Math.Max(HighestEpoch, rows.Applied.Epoch)), rows.Applied);
         using var nodes = new SeededNodes(volume, era, new LogBase(start.Index, start.Epoch, start.Chain));
         var members = Nodes.Select(node => nodes.Add(Cluster, node.Name, node.Directory)).ToList();
-        var record = VolumeRecord.Of(volume, members, "unknown", LeaseMilliseconds)
-            with { Epoch = era, ConfigGeneration = era, RestoredBefore = era, IsAskedFor = true };
+        var record = VolumeRecord.Of(volume, members, "unknown", LeaseMilliseconds);
+        record = record with { Epoch = era, ConfigGeneration = era, RestoredBefore = era, IsAskedFor = true };
 
         // Only the one checkpoint below is written, however slow the disks are.
         var options = new VolumeStoreOptions { UnavailableAfter = TimeSpan.FromHours(1), SchedulesCheckpoints = false };

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# fill.sh COMMIT FORMAT: lets the program of a commit write a data directory, and packs it as COMMIT.bin. From format 3 on.
+# fill.sh COMMIT FORMAT [BACKUP-FORMAT]: lets the program of a commit write a data directory, and packs it as COMMIT.bin. From format 3 on.
+# With a BACKUP-FORMAT, it packs a backup of that directory and its key instead, as backup-N.bin.
 # Run it with "unshare --net --mount".
 set -euo pipefail
 here=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
@@ -30,6 +31,14 @@ if (($2 >= 5)); then
   echo claimed | nasgate file put /claims/one/file
 fi
 if (($2 >= 4)); then until nasgate volume show files --json | grep '"codedBytes": *[1-9]'; do sleep 1; done; fi
+if (($# > 2)); then
+  mkdir /mnt/outside
+  nasgate backup add /mnt/outside/usb
+  nasgate backup key >/mnt/outside/key
+  nasgate backup sync
+  python3 "$here/pack.py" /mnt/outside "$here/backup-$3.bin"
+  exit
+fi
 
 trap - EXIT
 kill $!

@@ -37,12 +37,12 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
             [common.Data.Option, common.Config, _partial, _nodes, _newSecret, _yes], CheckRestore, RestoreAsync),
     ];
 
-    private static IEnumerable<string> Describe(RestoreReport report, int nodes)
+    private static IEnumerable<string> Describe(RestoreReport report)
     {
         foreach (var warning in report.Warnings) yield return $"Warning: {warning}";
         foreach (var volume in report.Volumes) yield return $"Restored the volume {volume.Volume} as of {BackupText.Time(volume.Time)}.";
         var data = $"--data {ShellWord.Quote(report.Data)}";
-        yield return $"Start it: nasgate up {data}{(nodes == 3 ? "" : $" --nodes {nodes}")}";
+        yield return $"Start it: nasgate up {data}";
         yield return "Clients can work at once. The backup must stay reachable until the content is copied back.";
         yield return $"The site is a rehearsal, and is not backed up, until you run: nasgate backup resume {data}";
     }
@@ -142,11 +142,11 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
         var restore = new BackupRestore(opened.Backup, opened.Place, opened.Key, FindData(parse), BootTimeProvider.Instance)
         {
             Choice = opened.Choice,
-            Nodes = parse.GetValue(_nodes) ?? 3,
+            Nodes = parse.GetValue(_nodes) ?? BackupRestore.UsualNodes,
             HasNewSecret = parse.GetValue(_newSecret),
         };
         var report = await restore.RunAsync(stop);
-        Output.Write(parse.GetValue(common.Json), report, Describe(report, restore.Nodes));
+        Output.Write(parse.GetValue(common.Json), report, Describe(report));
         return ExitCode.Success;
     }
 

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Gateway.Cluster.Backups;
 using Gateway.Cluster.Records;
 using Gateway.Cluster.Recovery;
+using Gateway.Replication;
 using Gateway.Replication.Control;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Links;
@@ -42,6 +44,7 @@ internal sealed class RecoverCommand(CommonSettings common, Func<string, string?
             await using var tls = _place.OpenTls(parse, sources, secret);
             await using var run = _place.Open(parse, sources, data, request, tls is null ? new LinkTrust(secret) : new LinkTrust(tls));
             var report = await run.PlanAsync(request, secret, stop);
+            if (run.Plan is { } plan) report = await new BackupComparison(plan, secret, BootTimeProvider.Instance).AddToAsync(report, stop);
             if (dialog.Confirm(report)) report = report with { SetAside = await run.ApplyAsync(CreateCluster(secretFile), stop) };
             if (!parse.GetValue(_options.DryRun)) disks.Keep();
             dialog.Finish(report);

@@ -31,7 +31,9 @@ internal static class BackupAlerts
     public static IEnumerable<Alert> Find(BackupEntry backup, BackupProgress progress, DateTimeOffset now)
     {
         var (subject, what) = ($"{backup.Name}/{progress.Volume}", $"Backup {backup.Name} of volume {progress.Volume}");
-        if (now - (progress.CompleteAt ?? backup.Added) > backup.WarnAfter())
+
+        // A time in the future is from a clock that was wrong, and must not keep the alert away.
+        if ((now - (progress.CompleteAt ?? backup.Added)).Duration() > backup.WarnAfter())
         {
             var age = progress.CompleteAt is { } at ? $"is from {PointInTimeText.Format(at.ToUnixTimeSeconds())}" : "is not complete yet";
             var advice = progress.Problem is { } problem

@@ -63,7 +63,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
     private Task LearnAsync(ControlValue? value) => ChangeAsync(() =>
     {
         if ((value?.Version ?? 0) <= _version) return;
-        _record = value is null ? new() : ClusterJson.Read(ControlKeys.Backups, value, ClusterJson.TypeWithDefaults<BackupsRecord>());
+        _record = BackupsRecord.Read(value);
         _version = value?.Version ?? 0;
     });
 

@@ -22,6 +22,10 @@ internal sealed record BackupsRecord
     public static StoredRecord<BackupsRecord> In(IControlPlane control) =>
         new(control, ControlKeys.Backups, ClusterJson.TypeWithDefaults<BackupsRecord>());
 
+    /// <param name="value">Null if there is no such key.</param>
+    public static BackupsRecord Read(ControlValue? value) =>
+        value is null ? new() : ClusterJson.Read(ControlKeys.Backups, value, ClusterJson.TypeWithDefaults<BackupsRecord>());
+
     public BackupsRecord Change(Guid id, Func<BackupEntry, BackupEntry> change) =>
         this with { Backups = Backups.ConvertAll(backup => backup.Id == id ? change(backup) : backup) };
 }

@@ -22,6 +22,8 @@ namespace Gateway.Cluster.Backups;
 /// <param name="data">Absolute, without a slash at the end.</param>
 internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKey key, string data, TimeProvider time)
 {
+    public const int UsualNodes = 3;
+
     /// <summary>The clients of the old site have nothing open here, and must not be told of a restart.</summary>
     private static readonly byte[] ClientKinds =
     [
@@ -32,6 +34,7 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
     private readonly List<string> _warnings = [];
     private readonly List<RestoredVolume> _volumes = [];
     private SavedRecords? _saved;
+    private long _contentBytes;
 
     public required PointChoice Choice { get; init; }
 
@@ -101,12 +104,30 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
             await ClusterImport.RunAsync(control.Plane, cluster.Cluster, document, overwrites: false, stop);
         }
 
+        // So `up` needs no --nodes, which the settings of a service would lack.
+        if (Nodes != UsualNodes) KeptNodes.Write(data, [.. MachineNode.Slots.Take(Nodes)]);
         SharedSecret.Save(CommonSettings.OwnSecretFile(data), secret);
-        _warnings.AddRange(values.Closed.Select(name => $"The exports and shares of volume {name} are unknown, so it has none."));
-        _warnings.AddRange((_saved?.Values.Volumes.Keys ?? []).Except(_volumes.Select(one => one.Name)).Order(StringComparer.Ordinal)
-            .Select(name => $"Volume {name} is not restored."));
+        _warnings.AddRange(FindWarnings(values));
         return new RestoreReport(
             data, [.. _volumes.Select(one => new RestoredPoint(one.Name, one.Point.Time, one.Point.Content.IsWhole()))], _warnings);
+    }
+
+    private IEnumerable<string> FindWarnings(RestoredValues values)
+    {
+        foreach (var name in values.Closed) yield return $"The exports and shares of volume {name} are unknown, so it has none.";
+        foreach (var (name, record) in (_saved?.Values ?? ControlValues.None).Volumes.OrderBy(known => known.Key, StringComparer.Ordinal))
+        {
+            if (!_volumes.Exists(one => one.Name == name))
+                yield return $"Volume {name} is not restored.";
+            else if (record.Layout is not null)
+                yield return $"Volume {name} was spread. It has whole copies until you set its protection again with nasgate volume set.";
+        }
+
+        if (new DriveInfo(data).AvailableFreeSpace is var free && _contentBytes * Nodes > free)
+        {
+            yield return $"The nodes need {_contentBytes * Nodes >> 20} MiB for the content, and {data} has {free >> 20} MiB. "
+                + (_contentBytes < free ? "Restore with --nodes 1, and let other machines join." : "Use a larger disk.");
+        }
     }
 
     // A backup keeps the folder of a deleted volume. The records of a volume that was written later do not have it.
@@ -129,6 +150,7 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
 
         using (var view = rows.OpenSnapshot())
         {
+            _contentBytes += LiveTrays.ReadIds(view).Sum(tray => LiveTrays.ReadSlices(view, tray).Sum(slice => (long)slice.Length));
             if (new RecordsSeal(former).Open(RecordsRow.Read(view)) is { IsPartial: false } saved && !(_saved?.SavedAt >= saved.SavedAt))
                 _saved = saved;
         }

@@ -155,7 +155,9 @@ internal sealed class BackupRun : IAsyncDisposable
         bool isAwaited;
         lock (_syncs) isAwaited = _syncs.Exists(sync => sync.At <= at);
         if (isAwaited || _recorded is not { } recorded || (at - recorded).Duration() >= RecordPeriod) await RecordAsync(at, stop);
-        EndSyncs(asked => asked <= at, done => done.TrySetResult());
+
+        // A time in the future is that of an earlier point, from a clock that was wrong.
+        if (at <= _task.Site.Time.GetUtcNow()) EndSyncs(asked => asked <= at, done => done.TrySetResult());
     }
 
     private async Task RecordAsync(DateTimeOffset at, CancellationToken stop)

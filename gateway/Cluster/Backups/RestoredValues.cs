@@ -34,8 +34,7 @@ internal sealed class RestoredValues(SavedRecords? saved, Guid former, ClusterSe
         };
         live = live.With(ControlKeys.Restored, Write(restored))
             .With(ClusterRecord.Key, Write(new ClusterRecord { Format = BackupsRecord.Need.Format, Cluster = secret.Cluster }));
-        return volumes.Aggregate(
-            live, (all, one) => all.With(VolumeRecords.Prefix + one.Name, Encoding.UTF8.GetString(VolumeRecords.ToUtf8(one.Record))));
+        return volumes.Aggregate(live, (all, one) => all.With(VolumeRecords.Prefix + one.Name, WriteRecord(one.Record)));
     }
 
     private static string Write<T>(T value) => ClusterJson.Write(value, ClusterJson.TypeWithDefaults<T>());
@@ -44,6 +43,13 @@ internal sealed class RestoredValues(SavedRecords? saved, Guid former, ClusterSe
     private static bool IsRestored(string key) =>
         ControlKeys.Of(key).Life == KeyLife.Lasting && key != ControlKeys.Restored && !ControlValues.IsVolume(key)
         && !key.StartsWith(DeletedVolumes.Prefix, StringComparison.Ordinal);
+
+    private string WriteRecord(VolumeRecord record)
+    {
+        var before = saved?.Values.RecordOf(record.VolumeId);
+        record = record with { RestoredLastClass = before?.Layout?.LastClass ?? before?.RestoredLastClass ?? 0 };
+        return Encoding.UTF8.GetString(VolumeRecords.ToUtf8(record));
+    }
 
     private ControlValues Settings()
     {
@@ -58,9 +64,7 @@ internal sealed class RestoredValues(SavedRecords? saved, Guid former, ClusterSe
     // The disk may be mounted elsewhere now, or be a copy. Each backup is taken over when it is first reached.
     private BackupsRecord BackupsOf(ControlValues values, Guid id, BackupPlace place, RecoveryKey key, DateTimeOffset now)
     {
-        var record = values.Find(ControlKeys.Backups) is { } value
-            ? ClusterJson.Read(ControlKeys.Backups, value, ClusterJson.TypeWithDefaults<BackupsRecord>())
-            : new BackupsRecord();
+        var record = BackupsRecord.Read(values.Find(ControlKeys.Backups));
         var backups = record.Backups.Exists(one => one.Id == id)
             ? record.Change(id, one => one with { Place = place.Seal(_seal), LockSeconds = place.IsBucket() ? one.LockSeconds : 0 }).Backups
             : record.Backups.Add(new BackupEntry($"restored-{id:N}"[..17], id, place.Seal(_seal), now));

@@ -6,6 +6,7 @@ namespace Gateway.Cluster.Machines;
 /// <summary>
 /// The file <c>nodes.json</c>: the nodes of a machine that continues alone after <c>recover</c>, if they keep their names. The rows of a
 /// spread volume name its nodes, so under the name of its slot a node would be taken for another one (layout.md §11).
+/// A restore writes it if the machine has another number of nodes than usual.
 /// </summary>
 internal static class KeptNodes
 {

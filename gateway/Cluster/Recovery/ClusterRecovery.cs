@@ -22,6 +22,8 @@ internal sealed class ClusterRecovery(RemainingMachines remaining, TimeProvider 
     private LinkTls? _tls;
     private (RecoveryPlan Plan, RecoveredMachines Machines, ClusterSecret Secret)? _planned;
 
+    public RecoveryPlan? Plan => _planned?.Plan;
+
     public async Task<RecoveryReport> PlanAsync(RecoveryRequest request, ClusterSecret secret, CancellationToken cancellation)
     {
         var found = await SurveyAsync(secret, cancellation);

@@ -130,6 +130,7 @@ internal sealed class ForcedRecovery(string name, FoundVolume found, VolumeRecor
             Epoch = RecoveryEra.Next(highest),
             ConfigGeneration = RecoveryEra.Next(highest),
             RestoredBefore = before?.RestoredBefore ?? 0,
+            RestoredLastClass = before?.RestoredLastClass ?? 0,
             IsAskedFor = before?.IsAskedFor ?? false,
             WantedMembers = before?.Layout is null ? WantedAfter(members) : null,
             Layout = before?.Layout is { } layout && request.IsMachine ? Alone(layout) : before?.Layout,

@@ -6,6 +6,9 @@ namespace Gateway.Cluster.Recovery;
 /// <remarks>The nodes of the data directory cannot start until this is disposed.</remarks>
 internal interface IRecovery : IAsyncDisposable
 {
+    /// <summary>Null before <see cref="PlanAsync"/>. It may stay null if nothing is to be changed.</summary>
+    RecoveryPlan? Plan { get; }
+
     /// <param name="secret">The cluster's secret. Any other will do in place of a new one that does not exist yet.</param>
     /// <exception cref="OperationException">Something is running, or the data belongs to another secret.</exception>
     Task<RecoveryReport> PlanAsync(RecoveryRequest request, ClusterSecret secret, CancellationToken cancellation);

@@ -10,8 +10,9 @@ internal sealed class RecoveryRun(string data, RecoveryControl control, RemoteNo
 {
     private readonly NodeSurvey _nodes = new();
     private readonly MachineDirectory _machine = new(data);
-    private RecoveryPlan? _plan;
     private Guid? _formerCluster;
+
+    public RecoveryPlan? Plan { get; private set; }
 
     public async Task<RecoveryReport> PlanAsync(RecoveryRequest request, ClusterSecret secret, CancellationToken cancellation)
     {
@@ -38,13 +39,13 @@ internal sealed class RecoveryRun(string data, RecoveryControl control, RemoteNo
 
         var found = await _nodes.ReadAsync(Others(present), new RecordsSeal(secret), request.NewSecret, cancellation);
         request = new NodeNames(data, _nodes.Own).Restore(request, identity, present, found);
-        _plan = await RecoveryPlan.MakeAsync(present, found, request, cancellation);
-        _formerCluster ??= FindOther(secret.Cluster, [_plan.Restored?.Values.Cluster]);
-        return RecoveryReport.Of(_plan, secret.Cluster, _formerCluster, _nodes);
+        Plan = await RecoveryPlan.MakeAsync(present, found, request, cancellation);
+        _formerCluster ??= FindOther(secret.Cluster, [Plan.Restored?.Values.Cluster]);
+        return RecoveryReport.Of(Plan, secret.Cluster, _formerCluster, _nodes);
     }
 
     public Task<string?> ApplyAsync(Guid cluster, CancellationToken cancellation) =>
-        new RecoveryWriter(data, control, remote, _nodes, time).WriteAsync(_plan!, cluster, _formerCluster, cancellation);
+        new RecoveryWriter(data, control, remote, _nodes, time).WriteAsync(Plan!, cluster, _formerCluster, cancellation);
 
     public ValueTask DisposeAsync() => _nodes.DisposeAsync();
 

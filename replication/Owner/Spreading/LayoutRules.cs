@@ -123,6 +123,7 @@ public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, 
     {
         Protection = Protection.Copies(Math.Min(record.Members.Count, Protection.CopiesMax)),
         Voters = record.Members.Count,
+        LastClass = record.RestoredLastClass,
         Nodes = [.. record.Members.Select(member => new StorageNode(member.NodeId, locate(member.NodeId)))],
     };
 

@@ -1,5 +1,3 @@
-using Gateway.Replication.Owner.Replicas;
-
 namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>

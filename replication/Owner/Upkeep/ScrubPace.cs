@@ -1,5 +1,3 @@
-using Gateway.Replication.Owner.Replicas;
-
 namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>Decides when one node is scrubbed. Scrub gives way to clients, and leaves an idle disk alone most of the time.</summary>

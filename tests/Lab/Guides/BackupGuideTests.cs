@@ -1,35 +1,34 @@
 namespace Gateway.Lab.Guides;
 
-/// <summary>Runs the commands of the page on backup as they are printed.</summary>
+/// <summary>Runs the commands of the pages on backup and on the day after a fire as they are printed, with a directory as the location.</summary>
 [TestFixture, Category("Lab")]
 public sealed class BackupGuideTests : OperateFixture
 {
+    private const string Bucket = "s3://example-bucket/office --endpoint https://s3.example.com --credentials /etc/nasgate/s3";
+
     [Test]
-    public async Task A_backup_is_made_and_restored()
+    public async Task A_backup_is_made_and_a_new_cluster_is_built_from_it()
     {
-        const string Describe = "find . -mindepth 1 ! -type d -printf '%p %y %m %U:%G %n %s %Ts %l\\n' | sort; find . -type f | sort | xargs sha256sum; getfacl -n private private/notes";
-        var page = new GuidePage("operate/backup.md");
-        await TypeAsync('a', "nasgate address add 10.0.0.50; nasgate export set /files --client 10.0.0.9,no_root_squash", "yes");
+        using var outside = new LabDirectory();
+        var (backup, disaster) = (Page("backup"), Page("disaster"));
+        string[] here = [Bucket, outside["usb"], "/mnt/usb/nasgate", outside["usb"], "/etc/nasgate/recovery-key", outside["key"]];
+        await TypeAsync('a', "nasgate address add 10.0.0.50; nasgate file mkdir /projects; echo one | nasgate file put /projects/plan.txt", "yes");
+        await TypeAsync('a', backup.Take("backup add s3", here) + $"nasgate backup key > {outside["key"]}");
+        await TypeAsync('b', backup.Take("backup sync") + backup.Take("backup set") + backup.Take("backup verify"), "yes");
+        await TypeAsync('b', "nasgate backup remove; " + backup.Take("backup add /mnt", here) + "nasgate backup sync");
+        await TypeAsync('c', backup.Take("backup extract", [.. here, "/srv/plans", "/mnt/plans"]) + "grep -r one /mnt/plans");
+
+        foreach (var machine in "abc") PowerOff(machine);
+        await InstallAsync('d');
+        await TypeAsync('d', disaster.Take("backup restore", [.. here, "sudo install -d -m 700 -o nasgate", "mkdir -p"]));
+        await RepeatAsync('d', "nasgate file get /projects/plan.txt | grep one");
+        await TypeAsync('d', disaster.Take("network on") + disaster.Take("backup resume"), "yes");
         var client = await AddGuestAsync();
-        await client.RepeatAsync("mount --mkdir 10.0.0.50:/files /mnt/files");
-        await client.RunAsync(
-            "cd /mnt/files; rm file; mkdir -m 700 private; echo secret > private/notes; chmod 600 private/notes; chown -R 1500:1500 private; setfacl -m u:1600:r private/notes\n"
-            + "head -c 3M /dev/urandom > large; ln large linked; ln -s large symbolic; mkdir projects; echo one > projects/plan.txt");
-        await TypeAsync('b', page["export"]);
-        await client.RunAsync(page["init"]);
-        await client.WriteAsync("/usr/local/sbin/backup-files", page["script"]);
-        Assert.That(await client.RunAsync(page["run"]), Does.Match("Files: +4 new"));
+        await client.RepeatAsync("mount --mkdir 10.0.0.50:/files /mnt/files; grep kept /mnt/files/file");
 
-        // The schedule can take a minute, so this snapshot stands in for its first.
-        var expected = await client.RunAsync($"cd /mnt/files; echo two >> projects/plan.txt; {Describe}");
-        await TypeAsync('b', "nasgate snapshot add daily-1");
-        await client.RunAsync("rm -r /mnt/files/*");
-        Assert.That(await client.RunAsync("backup-files"), Does.Match("Files: +0 new, +1 changed, +3 unmodified"));
-        await TypeAsync('b', page["schedule"] + page["lists"] + "grep /backup export.json");
-
-        await client.RunAsync(page["restore"] + page["restore-file"] + page["copy-back"]);
-        Assert.That(await client.RunAsync("find /srv/one-file -type f | xargs cat"), Is.EqualTo("one\ntwo\n"));
-        Assert.That(await client.RunAsync($"cd /mnt/files; {Describe}"), Is.EqualTo(expected));
-        Assert.That(page.Unused, Is.Empty);
+        foreach (var machine in "ef") await JoinAsync(machine, inviter: 'd');
+        await SettleAsync('d');
+        await RepeatAsync('d', disaster.Take("heal"));
+        await RequireWholeAsync('e');
     }
 }

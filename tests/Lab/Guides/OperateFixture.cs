@@ -43,15 +43,15 @@ public abstract class OperateFixture
 
     protected Task SettleAsync(char machine) => RepeatAsync(machine, "nasgate machine list | grep -i 'tolerates [12] failure'");
 
-    protected async Task JoinAsync(char machine)
+    protected async Task JoinAsync(char machine, char inviter = 'a')
     {
         await InstallAsync(machine);
-        await TypeAsync(machine, $"{await InviteAsync()} --no-start\nsystemctl enable --now nasgate");
+        await TypeAsync(machine, $"{await InviteAsync(inviter)} --no-start\nsystemctl enable --now nasgate");
         await _machines[machine].AwaitLineAsync("nasgate", "nasgate: ready");
     }
 
     /// <summary>Returns the command that joins.</summary>
-    protected async Task<string> InviteAsync() => Regex.Match(await TypeAsync('a', "nasgate invite"), "nasgate join .*").Value;
+    protected async Task<string> InviteAsync(char inviter = 'a') => Regex.Match(await TypeAsync(inviter, "nasgate invite"), "nasgate join .*").Value;
 
     /// <summary>A computer with its own kernel, at 10.0.0.9.</summary>
     private protected Task<GuideComputer> AddGuestAsync() => _site.AddClientAsync(9);
@@ -65,11 +65,11 @@ public abstract class OperateFixture
         Assert.That(_pages.Values.SelectMany(page => page.Unused), Is.Empty);
     }
 
-    private static int HostOf(char machine) => machine - 'a' + 1;
-
-    private async Task InstallAsync(char machine)
+    protected async Task InstallAsync(char machine)
     {
         _machines[machine] = await _site.AddServerAsync(HostOf(machine));
         await TypeAsync(machine, $"hostname {machine}; cp $LAB_REPOSITORY/packaging/deb/nasgate.json /etc/nasgate; mount -t tmpfs tmpfs /mnt");
     }
+
+    private static int HostOf(char machine) => machine - 'a' + 1;
 }

@@ -19,6 +19,7 @@ internal sealed class ClusterLife : IDisposable
     private readonly List<string> _story = [];
     private readonly List<LifeStep> _steps;
     private readonly AccessSteps _access;
+    private readonly BackupSteps _backup;
     private readonly int _seed;
 
     // Draws only the steps, so that a seed gives the same ones however the owner moves.
@@ -30,9 +31,9 @@ internal sealed class ClusterLife : IDisposable
     {
         (_seed, _fate, Random) = (seed, new Random(seed), new Random(~seed));
         Administrator = new Administrator(Site, seed);
-        _access = new AccessSteps(this);
+        (_access, _backup) = (new AccessSteps(this), new BackupSteps(this));
         _steps = [.. new MemberSteps(this).All, .. new PowerSteps(this).All, .. new CopySteps(this).All, .. new DiskSteps(this).All,
-            .. new NetworkSteps(this).All, .. new VolumeSteps(this).All, .. new RowSteps(this).All, .. _access.All];
+            .. new NetworkSteps(this).All, .. new VolumeSteps(this).All, .. new RowSteps(this).All, .. _access.All, .. _backup.All];
     }
 
     public Site Site { get; } = new();
@@ -94,6 +95,15 @@ internal sealed class ClusterLife : IDisposable
         await step.RunAsync();
         if (!RunsOlderVersion) await TryToleranceAsync(() => Administrator.AwaitToleranceAsync());
         await Administrator.SettleAsync();
+        await CheckAsync();
+    }
+
+    /// <summary>What has lasted through the life must come back from the backup.</summary>
+    public async Task EndAsync()
+    {
+        if (RunsOlderVersion) return;
+        Tell("restore");
+        await _backup.RestoreAsync();
         await CheckAsync();
     }
 
@@ -197,6 +207,7 @@ internal sealed class ClusterLife : IDisposable
             await Office.CompareAsync();
             await _access.CheckAsync();
             await Administrator.VerifyAsync();
+            await _backup.CheckAsync();
             await Office.RememberSecondAsync();
         });
 

@@ -18,6 +18,7 @@ internal static class LifeFixture
             {
                 await life.BeginAsync(birth);
                 foreach (var step in steps) await life.TakeAsync(step);
+                await life.EndAsync();
                 life.Tell($"measured: {life.Office.Acknowledged} changes acknowledged");
             }
             catch (Exception finding) when (finding is FindingException or InvalidOperationException or IOException)

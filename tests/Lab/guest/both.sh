@@ -1,6 +1,7 @@
 #!/bin/bash
 # Writes one durable file after another over NFS and over SMB until the host says stop. Then compares all of them, and the earlier state that
 # the host has restored. Any error ends the check, except the one that smb-clients.md describes.
+# With LAB_WRITTEN, it only compares what another guest has written: that directory has its counts and its random bytes.
 . "$LAB_WORK/guest/common.sh"
 
 smb=/mnt/smb
@@ -15,6 +16,7 @@ mount_both() {
 
 begin() {
   head -c 4000000 /dev/urandom > /tmp/random
+  cp /tmp/random "$LAB_WORK"
   mount_both
   mkdir -m 777 "$share/nfs" "$share/smb" "$share/earlier"
   cp /tmp/random "$share/earlier/file"
@@ -47,21 +49,27 @@ write() {
   done
 }
 
-# Each protocol reads what the other has written.
+# compare COUNTS: each protocol reads what the other has written.
 compare() {
   local i
   set +x
-  umount "$share" $smb
   mount_both
-  for i in $(seq "$(cat "$LAB_WORK/nfs")"); do content "$i" | cmp - "$smb/nfs/$i"; done
-  for i in $(seq "$(cat "$LAB_WORK/smb")"); do content "$i" | cmp - "$share/smb/$i"; done
+  for i in $(seq "$(cat "$1/nfs")"); do content "$i" | cmp - "$smb/nfs/$i"; done
+  for i in $(seq "$(cat "$1/smb")"); do content "$i" | cmp - "$share/smb/$i"; done
   cmp /tmp/random "$share/earlier/file"
   cmp /tmp/random "$share/.snapshots/before/earlier/file"
   umount "$share" $smb
 }
 
+if [ -n "${LAB_WRITTEN:-}" ]; then
+  cp "$LAB_WRITTEN/random" /tmp
+  check compare compare "$LAB_WRITTEN"
+  exit
+fi
+
 check begin begin
 check nfs write nfs "$share" &
 check smb write smb $smb
 wait
-check compare compare
+umount "$share" $smb
+check compare compare "$LAB_WORK"

@@ -38,6 +38,14 @@ public sealed class LayoutRulesTests
         Assert.That(Five.AllNodes(), Is.EqualTo(new[] { "n1", "n2", "n3", "n4", "n5" }));
     }
 
+    [Test]
+    public void A_restored_volume_does_not_reuse_the_classes_that_its_files_have()
+    {
+        var layout = Apply(Three with { RestoredLastClass = 4 }, new LayoutRequest { Directory = (7, 1), Protection = Protection.Copies(2) }).Layout!;
+
+        Assert.That(layout.Classes.Single().Number, Is.EqualTo(5));
+    }
+
     [TestCase("3", false)]
     [TestCase("2+1", false)]
     [TestCase("2", true)]

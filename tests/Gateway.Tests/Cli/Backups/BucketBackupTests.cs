@@ -1,0 +1,72 @@
+using Amazon.S3.Model;
+using Gateway.Cluster.Backups;
+using Gateway.Tests.Cluster.Backups;
+
+namespace Gateway.Tests.Cli.Backups;
+
+/// <summary>The commands with real S3 servers.</summary>
+[Category("Slow")]
+public sealed class BucketBackupTests : FireFixture
+{
+    [Test]
+    public async Task An_intruder_with_the_credentials_cannot_destroy_a_locked_backup()
+    {
+        await using var server = await S3Server.StartMinioAsync();
+        var bucket = await server.CreateBucketAsync(hasLocks: true);
+        await UseAsync(bucket);
+        await BackUpFilesAsync("--lock 30d");
+
+        using (var target = new S3Target(bucket, null, TimeProvider.System))
+        {
+            var objects = await target.ListAsync("", "", default).ToListAsync();
+            await target.DeleteAsync(objects, default);
+            foreach (var stored in objects)
+            {
+                await target.PutAsync(stored.Name, "ransom"u8.ToArray(), default);
+                await S3Server.SendAsync(bucket, client => client.DeleteObjectAsync(new DeleteObjectRequest { BucketName = bucket.Bucket, Key = bucket.Prefix + stored.Name }));
+            }
+        }
+
+        Burn();
+        await ReadAsync("restore", "--new-secret --yes");
+        await using var restored = await StartAsync();
+        await CompareFilesAsync();
+        await AwaitCopiedBackAsync();
+    }
+
+    [Test]
+    public async Task Wrong_credentials_and_ignored_locks_are_refused_and_a_plain_bucket_works()
+    {
+        await using var server = await S3Server.StartGarageAsync();
+        var bucket = await server.CreateBucketAsync();
+        await using (await StartAsync())
+        {
+            await UseAsync(bucket with { Secret = new string('0', 64) });
+            Assert.That(await FailAsync($"backup add {Place}"), Does.Contain("credentials"));
+            await UseAsync(bucket);
+            Assert.That(await FailAsync($"backup add {Place} --lock 30d"), Does.Contain("lock"));
+
+            await AddBackupAsync();
+            await WriteFilesAsync();
+            await CallAsync("backup sync");
+            await CallAsync("backup verify --all");
+            Assert.That(await CallAsync("backup show --json") + await CallAsync("audit --json"), Does.Not.Contain(bucket.Secret));
+        }
+
+        Assert.That(Directory.GetFiles(Path.Join(Data, "logs")).Select(File.ReadAllText), Has.None.Contain(bucket.Secret));
+        Burn();
+        await ReadAsync("restore");
+        await using var restored = await StartAsync();
+        await CompareFilesAsync();
+        await CallAsync("backup resume --yes");
+        await CallAsync("backup sync");
+    }
+
+    private async Task UseAsync(S3Place bucket)
+    {
+        var credentials = Path.Join(Outside, "credentials");
+        await File.WriteAllTextAsync(credentials, $"{bucket.KeyId}:{bucket.Secret}\n");
+        File.SetUnixFileMode(credentials, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        Place = $"s3://{bucket.Bucket}/{bucket.Prefix} --endpoint {bucket.Endpoint} --region {bucket.Region} --credentials {credentials}";
+    }
+}
