@@ -17,8 +17,6 @@ internal static class Commands
     {
         var (root, groups) = (new RootCommand("Nasgate: a shared drive that survives a dead machine"), Groups(environment));
         foreach (var command in groups.SelectMany(group => group.Commands)) root.Add(command);
-        var common = new CommonSettings();
-        root.Add(new BackupCommands(new Verbs(common, environment)).Backup(new BackupReaders(common, environment).All));
         var help = root.Options.OfType<HelpOption>().Single();
         help.Action = new Help(groups);
 
@@ -41,8 +39,8 @@ internal static class Commands
                 new InviteCommand(verbs).Invite(), serving.Join(), new MachineCommands(verbs).Machine()),
             new("Files",
                 new FileCommands(verbs).File(), new DeletedCommand(verbs).Deleted(), new SnapshotCommands(verbs).Snapshot(),
-                new HistoryCommands(verbs).History(), new QuotaCommands(verbs).Quota(), new HomeCommands(verbs).Homes(), sharing.Export(),
-                new ImportCommand(verbs).Import()),
+                new HistoryCommands(verbs).History(), new BackupCommands(verbs).Backup(new BackupReaders(common, environment).All),
+                new QuotaCommands(verbs).Quota(), new HomeCommands(verbs).Homes(), sharing.Export(), new ImportCommand(verbs).Import()),
             new("Monitoring",
                 serving.Check(verbs), EventCommands.Alert(verbs), EventCommands.Event(verbs), new AuditCommand(verbs).Audit(),
                 new JobCommands(verbs).Job(), TopCommand.Top(verbs), clients.Clients(), clients.Opens(), clients.Locks(), status.Verify(),

@@ -2,7 +2,8 @@ using System.CommandLine;
 using Gateway.Administration.Api.Transport;
 using Gateway.Administration.Operations.Backups;
 using Gateway.Cli.Calls;
-using Gateway.Cluster.Backups;
+using Gateway.Cli.Printing;
+using Gateway.Cluster.Reports;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Backups;
@@ -17,7 +18,7 @@ internal sealed class BackupCommands(Verbs verbs)
     private readonly Option<TimeSpan?> _keep = ValueOptions.Duration("--keep", "how long earlier states can be restored; 30 days at first");
     private readonly Option<int?> _monthly = ValueOptions.Count("--monthly", "also keep the first state of so many months");
     private readonly Option<TimeSpan?> _lock =
-        ValueOptions.Duration("--lock", "let nobody delete what is kept for so long; needs object lock");
+        ValueOptions.DurationOrZero("--lock", "let nobody delete what is kept for so long; needs object lock; 0 for no lock");
     private readonly Option<double?> _rate =
         Verbs.Option<double?>("--rate", "the most that a gateway sends in a second; 0 for no limit", "MIB");
     private readonly Option<TimeSpan?> _warn =
@@ -27,7 +28,6 @@ internal sealed class BackupCommands(Verbs verbs)
 
     private Option[] Settings => [_keep, _monthly, _lock, _rate, _warn, .. _place.Options];
 
-    /// <summary>It is hidden until the console and the manual have it too.</summary>
     /// <param name="readers">The commands that need no gateway.</param>
     public Command Backup(IEnumerable<Command> readers)
     {
@@ -46,7 +46,6 @@ internal sealed class BackupCommands(Verbs verbs)
             verbs.Change("resume", "Make a restored site the real one", [_yes], ResumeAsync, _ => "This is the real site now."),
         };
         foreach (var reader in readers) command.Add(reader);
-        command.Hidden = true;
         return command;
     }
 
@@ -57,7 +56,7 @@ internal sealed class BackupCommands(Verbs verbs)
 
     private static async Task KeyAsync(Invocation run)
     {
-        var key = await run.AskAsync<RecoveryKeyReport>($"GET recovery-key");
+        var key = await run.AskAsync<RecoveryKeyReport>($"GET backup-key");
         run.Report(key, key.RecoveryKey);
     }
 
@@ -69,7 +68,7 @@ internal sealed class BackupCommands(Verbs verbs)
         return (T)((BackupSettings)settings with
         {
             KeepSeconds = SecondsOf(run.Get(_keep)),
-            Months = run.Get(_monthly),
+            Monthly = run.Get(_monthly),
             LockSeconds = SecondsOf(run.Get(_lock)),
             BytesPerSecond = (long?)(rate * (1 << 20)),
             WarnAfterSeconds = SecondsOf(run.Get(_warn)),
@@ -119,7 +118,7 @@ internal sealed class BackupCommands(Verbs verbs)
         var settings = ReadSettings(run, new BackupSettings());
         if (settings == new BackupSettings()) throw new SettingException("name a setting to change, such as --keep");
         var backup = await FindAsync(run);
-        if (settings.KeepSeconds < backup.KeepSeconds || settings.Months < backup.Months)
+        if (settings.KeepSeconds < backup.KeepSeconds || settings.Monthly < backup.Monthly)
             Confirm(run, "Older states will be deleted from the backup within a day. Go on?");
         await run.SendAsync($"PATCH backups/{backup.Name}", settings);
     }
@@ -148,6 +147,6 @@ internal sealed class BackupCommands(Verbs verbs)
     private Task ResumeAsync(Invocation run)
     {
         Confirm(run, "This site will take over the backups, the service addresses and the domain account. Is the old site gone for good?");
-        return run.SendAsync($"POST resume");
+        return run.SendAsync($"POST restored-site/resume");
     }
 }

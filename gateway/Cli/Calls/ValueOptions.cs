@@ -18,6 +18,12 @@ internal static class ValueOptions
         Make<TimeSpan?>(name, description, "DURATION", (text, result) =>
             DurationText.TryParse(text, out var duration) ? duration : Refuse<TimeSpan?>(result, DurationText.MistakeIn(text)));
 
+    /// <summary>A duration that 0 switches off.</summary>
+    public static Option<TimeSpan?> DurationOrZero(string name, string description) =>
+        Make<TimeSpan?>(name, description, "DURATION", (text, result) => text == "0" ? TimeSpan.Zero
+            : DurationText.TryParse(text, out var duration) ? duration
+            : Refuse<TimeSpan?>(result, DurationText.MistakeIn(text)));
+
     /// <summary>An option that is named after its unit, such as <c>--days</c>. It takes a number or a duration.</summary>
     public static Option<int> Whole(string name, string description, TimeSpan unit, int usual)
     {

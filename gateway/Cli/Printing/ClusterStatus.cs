@@ -13,6 +13,14 @@ internal sealed record ClusterStatus(
     IReadOnlyList<VolumeReport> Volumes, ClientsReport Clients, RatesReport Rates, IReadOnlyList<GatewayReport> Gateways,
     IReadOnlyList<string> Silent)
 {
+    /// <summary>With the volumes of all gateways. Absent if all run a version without backups.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<BackupReport>? Backups { get; init; }
+
+    /// <summary>Absent unless the site is a rehearsal of a restore, or a volume still needs the backup.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RestoredSiteReport? RestoredSite { get; init; }
+
     /// <summary>For a caller who can ask only one gateway.</summary>
     public static ClusterStatus Of(StatusReport own) => Of([new GatewayReport("", null, "", own, [])], []);
 
@@ -31,7 +39,11 @@ internal sealed record ClusterStatus(
             ReadBytes = all.Sum(one => one.Rates.ReadBytes),
             WrittenBytes = all.Sum(one => one.Rates.WrittenBytes),
         };
-        return new(ClusterRoutes.Merge(gateways).Volumes, clients, rates, gateways, [.. silent.Order(StringComparer.Ordinal)]);
+        return new(ClusterRoutes.Merge(gateways).Volumes, clients, rates, gateways, [.. silent.Order(StringComparer.Ordinal)])
+        {
+            Backups = BackupReport.Gather(all),
+            RestoredSite = RestoredSiteReport.Gather(all),
+        };
     }
 
     /// <summary>A volume as each gateway sees it.</summary>

@@ -21,12 +21,32 @@ internal static class StatusTables
         if (cluster.Silent.Count > 0) console.Print($"[yellow]no report from gateway {string.Join(", ", cluster.Silent)}[/]");
         foreach (var one in all.SelectMany(one => one.Certificates).DistinctBy(one => (one.Role, one.Name, one.State))) Write(console, one);
         foreach (var volume in cluster.Volumes) Write(console, volume, cluster.ViewsOf(volume.Name));
+        WriteBackups(console, cluster.Backups, cluster.RestoredSite);
         console.Print($"clients: {cluster.Clients.Connections} connections, {cluster.Clients.Mounts.Count} mounts");
         console.Print($"rates:   {cluster.Rates.Requests:N0} requests/s");
         console.Print($"         read {Size(cluster.Rates.ReadBytes)}/s, written {Size(cluster.Rates.WrittenBytes)}/s");
         if (all.Find(one => one.EncryptionAtRest is not null)?.EncryptionAtRest is { } disks)
             console.WriteLine(PlainText.Of(DescribeEncryption(disks)));
         foreach (var gateway in cluster.Gateways) WriteLoops(console, gateway.Status, all.Count > 1 ? $"gateway {gateway.Name} " : "");
+    }
+
+    private static void WriteBackups(IAnsiConsole console, IReadOnlyList<BackupReport>? backups, RestoredSiteReport? restored)
+    {
+        if (restored is { IsRehearsal: true })
+            console.Print($"[yellow]rehearsal of a restore, not backed up[/]; if the old site is gone: nasgate backup resume");
+        else if (backups is [])
+            console.Print($"[yellow]no backup[/]; to add one: nasgate backup add LOCATION");
+        foreach (var (volume, problem) in restored?.Volumes ?? [])
+        {
+            console.Print($"volume {volume} still needs the backup: its content is being copied back");
+            if (problem is not null) console.Print($"  [red]the backup cannot be read:[/] {problem}");
+        }
+
+        foreach (var backup in backups ?? [])
+        {
+            if (BackupText.NeedsAttention(backup)) console.Print($"[yellow]backup {backup.Name}: {BackupText.StateOf(backup)}[/]");
+            else console.Print($"backup {backup.Name}: {BackupText.StateOf(backup)}");
+        }
     }
 
     private static void WriteLoops(IAnsiConsole console, StatusReport report, string subject)

@@ -6,7 +6,7 @@ using Gateway.Identity.Users;
 
 namespace Gateway.Cli.Processes;
 
-/// <summary>The end of the start-up text: a warning of open exports, the name of the server, and how to open the console.</summary>
+/// <summary>The end of the start-up text: warnings, the name of the server, and how to open the console.</summary>
 internal static class ConsoleNote
 {
     /// <param name="isFirstStart">Adds a link that logs its user in as an administrator.</param>
@@ -21,8 +21,14 @@ internal static class ConsoleNote
         var how = isFirstStart
             ? "The link works once and expires in an hour"
             : $"{api.Gateway.Options.CommandOf("console")} prints a link that logs you in";
-        return $"{Exposure(api)}{FoundAs(api)}{RemoteUse(api)}Open the console in a browser. {how}:\n  {api.LocalAddress}/{code}{network}";
+        var notes = $"{Rehearsal(api)}{Exposure(api)}{FoundAs(api)}{RemoteUse(api)}";
+        return $"{notes}Open the console in a browser. {how}:\n  {api.LocalAddress}/{code}{network}";
     }
+
+    private static string Rehearsal(ApiParts api) => api.Gateway.Backups.Restored.IsRehearsal
+        ? "This site is a rehearsal of a restore. It is not backed up, takes no service address, uses no domain and sends no alerts.\n"
+            + $"If the old site is gone, make this the real one: {api.Gateway.Options.CommandOf("backup resume")}\n\n"
+        : "";
 
     private static string Exposure(ApiParts api) =>
         NfsExposure.Describe(api.Gateway.Options, api.Gateway.Server.Volumes) is { } text ? $"{PlainText.Of(text)}\n\n" : "";

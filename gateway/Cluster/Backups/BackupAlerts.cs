@@ -1,4 +1,5 @@
 using Gateway.Cluster.Alerts;
+using Gateway.Cluster.Reports;
 using Gateway.Settings;
 
 namespace Gateway.Cluster.Backups;

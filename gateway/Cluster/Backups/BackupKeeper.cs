@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Gateway.Cluster.Records;
+using Gateway.Cluster.Reports;
 using Gateway.Replication;
 using Gateway.Replication.Backups;
 using Gateway.Replication.Control;

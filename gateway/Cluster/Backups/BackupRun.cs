@@ -1,3 +1,4 @@
+using Gateway.Cluster.Reports;
 using Gateway.Replication.Backups;
 using Gateway.Replication.Control;
 

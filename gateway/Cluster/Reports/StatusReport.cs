@@ -49,6 +49,14 @@ internal record StatusReport
     /// <summary>The background work of this gateway's process. Null from an earlier version.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LoopReport>? Loops { get; init; }
+
+    /// <summary>The backups; empty if there is none. Null from an earlier version.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<BackupReport>? Backups { get; init; }
+
+    /// <summary>Absent unless the site is a rehearsal of a restore, or a volume of this gateway still needs the backup.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RestoredSiteReport? RestoredSite { get; init; }
 }
 
 /// <summary>Whether the directory of a gateway or node is on LUKS; null if that is unknown.</summary>

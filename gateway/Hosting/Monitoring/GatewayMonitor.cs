@@ -15,6 +15,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
     private readonly GatewayAlerts _finder;
     private readonly ILogger _logger;
     private readonly BackgroundLoop _loop;
+    private readonly BackupMetrics _backupMetrics;
     private HashSet<string> _facts = [];
     private HashSet<string> _owned = [];
     private long _sampled;
@@ -30,6 +31,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
         Alerts = new AlertBook(Events.Add, Notify);
         Events.Add(Severity.Notice, $"{Title} has started");
         gateway.Users.Tickets.Advice.Given += NoteAdvice;
+        _backupMetrics = new BackupMetrics(() => BackupReports.ToReadings(BackupReports.List(gateway)), gateway.Time);
         _loop = new BackgroundLoop("check for alerts", gateway.Loops, logger) { RetryMax = TimeSpan.FromSeconds(1) };
         _loop.Start(StepAsync, UntilNextSecond());
     }
@@ -47,6 +49,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _gateway.Users.Tickets.Advice.Given -= NoteAdvice;
+        _backupMetrics.Dispose();
         await _loop.DisposeAsync();
         await Notifier.DisposeAsync();
         if (_shipper is not null) await _shipper.DisposeAsync();

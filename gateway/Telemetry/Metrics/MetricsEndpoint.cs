@@ -23,7 +23,7 @@ internal sealed class MetricsEndpoint : IAsyncDisposable
     {
         var metrics = Sdk.CreateMeterProviderBuilder()
             .AddMeter(GatewayMetrics.MeterName, VolumeMetrics.MeterName, NodeMetrics.MeterName, CertificateMetrics.MeterName)
-            .AddMeter("System.Runtime")
+            .AddMeter(BackupMetrics.MeterName, "System.Runtime")
             .AddPrometheusExporter()
             .Build();
         try

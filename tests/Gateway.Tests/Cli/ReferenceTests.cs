@@ -92,6 +92,6 @@ public sealed partial class ReferenceTests
     private static string Text(string? help) => Literal().Replace(help ?? "", "`$0`");
 
     /// <summary>Options, paths and URLs.</summary>
-    [GeneratedRegex(@"(?<![\w/])(--[a-z][a-z-]*|(DIR|~)?/[\w./]*\w|(etcd=)?https://[\w:,…]+)")]
+    [GeneratedRegex(@"(?<![\w/])(--[a-z][a-z-]*|s3://[\w/]+|(DIR|~)?/[\w./]*\w|(etcd=)?https://[\w:,…]+)")]
     private static partial Regex Literal();
 }

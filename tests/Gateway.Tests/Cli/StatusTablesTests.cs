@@ -1,3 +1,4 @@
+using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Printing;
 using Gateway.Cluster.Reports;
 using Gateway.Replication.Links.Tls;
@@ -7,6 +8,8 @@ namespace Gateway.Tests.Cli;
 public sealed class StatusTablesTests
 {
     private const char Escape = '\u001b';
+
+    private static readonly DateTimeOffset Noon = new(2026, 12, 18, 12, 0, 0, TimeSpan.Zero);
 
     [Test]
     public void Loops_that_fail_for_one_reason_share_a_line()
@@ -159,6 +162,56 @@ public sealed class StatusTablesTests
     {
         var output = new StringWriter();
         StatusTables.Write(Terminal.Open(isRedirected: true, output), volume);
+        return output.ToString();
+    }
+
+    [Test]
+    public void A_missing_backup_is_named_unless_no_gateway_can_know()
+    {
+        Assert.That(TextOf(Report()), Does.Not.Contain("backup"));
+        Assert.That(TextOf(Report(), Report() with { Backups = [] }), Does.Contain("\nno backup; to add one: nasgate backup add LOCATION\n"));
+    }
+
+    [Test]
+    public void A_backup_is_as_old_as_the_oldest_volume_of_any_gateway()
+    {
+        var files = new BackupProgress { Volume = "files", CompleteAt = Noon, CheckedAt = Noon.AddDays(-1), UnsentBytes = 1L << 30 };
+        var more = files with { Volume = "more", CompleteAt = Noon.AddMinutes(-1) };
+        Assert.That(
+            TextOf(Report(), Serving(files, "more"), Serving(more, "files")),
+            Does.Contain("\nbackup usb: complete as of 2026-12-18T11:59:00Z, 2.0 GiB to send, checked on 2026-12-17, not locked\n").And.Not.Contain("no backup"));
+        Assert.That(TextOf(Report(), Serving(files, "more")), Does.Contain("backup usb: unknown for more, "), "its owner is older, or silent");
+        Assert.That(TextOf(Serving(more with { Volume = "files" }), Serving(files)), Does.Contain("as of 2026-12-18T12:00:00Z, 1.0 GiB"), "a takeover");
+    }
+
+    [Test]
+    public void The_trouble_of_a_backup_is_printed_as_plain_text()
+    {
+        var files = new BackupProgress { Volume = "files", IsLate = true };
+        Assert.That(
+            TextOf(Serving(files with { Problem = $"[red]full{Escape}[2J" })),
+            Does.Contain("backup usb: not complete yet, not checked yet, not locked, LATE, FAILS: [red]full").And.Not.Contain(Escape));
+        Assert.That(TextOf(Serving(files with { CheckProblem = "no listing" })), Does.Contain("cannot be checked: no listing"));
+    }
+
+    [Test]
+    public void A_restored_site_names_the_volumes_of_all_gateways_that_need_the_backup([Values] bool isRehearsal)
+    {
+        var text = TextOf(Restoring(new("files", null)), Report(), Restoring(new("more", "the disk is away")));
+        Assert.That(text, Does.Contain("volume files still needs the backup").And.Match("volume more still needs the backup.*\n  the backup cannot be read: the disk is away"));
+        Assert.That((text.Contains("nasgate backup resume"), text.Contains("no backup")), Is.EqualTo((isRehearsal, !isRehearsal)));
+
+        StatusReport Restoring(RestoredVolumeReport volume) => Report() with { Backups = [], RestoredSite = new(isRehearsal, [volume]) };
+    }
+
+    private static StatusReport Serving(BackupProgress volume, params string[] others) =>
+        Report() with { Backups = [new BackupReport { Name = "usb", Location = "/mnt/usb", Volumes = [volume], UnknownVolumes = others }] };
+
+    private static string TextOf(params StatusReport[] gateways)
+    {
+        using var output = new StringWriter();
+        var cluster = ClusterStatus.Of(gateways.Select((status, at) => new GatewayReport($"g{at}", null, "", status, [])), []);
+        StatusTables.Write(Terminal.Open(isRedirected: true, output), gateways[0], cluster);
         return output.ToString();
     }
 

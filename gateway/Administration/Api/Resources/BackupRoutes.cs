@@ -1,5 +1,6 @@
 using Gateway.Administration.Api.Transport;
 using Gateway.Administration.Operations.Backups;
+using Gateway.Cluster.Reports;
 using Gateway.Identity.Users;
 
 namespace Gateway.Administration.Api.Resources;
@@ -13,16 +14,16 @@ internal static class BackupRoutes
         new Route("POST backups", Role.Administrator, "backup add", "Back up all volumes to a directory or bucket")
             .Answers<NewBackup, AddedBackup>(AddAsync),
         new Route("PATCH backups/{name}", Role.Administrator, "backup set", "Change the settings of a backup")
-            .Does<BackupSettings>((call, settings) => call.Operations.Backups.ChangeAsync(call["name"], settings, call.Aborted)),
+            .Does<BackupSettings>(ChangeAsync),
         new Route("DELETE backups/{name}", Role.Administrator, "backup remove", "Stop writing to a backup. Its objects stay")
             .Does(call => call.Operations.Backups.RemoveAsync(call["name"], call.Aborted)),
-        new Route("GET recovery-key", Role.Administrator, "backup key", "Get the key of all backups") { IsAudited = true }
+        new Route("GET backup-key", Role.Administrator, "backup key", "Get the recovery key of all backups") { IsAudited = true }
             .Answers(call => call.Operations.Backups.GetKeyAsync(call.Aborted)),
         new Route("POST volumes/{volume}/backups/{name}/sync", Role.Operator, "backup sync", "Wait until the backup has all changes")
             .AtOwner().Answers(call => call.Operations.Backups.SyncAsync(call["name"], call["volume"], call.Aborted)),
         new Route("POST volumes/{volume}/backups/{name}/verify?all", Role.Operator, "backup verify", "Check the backup now").AtOwner()
             .Answers(call => call.Operations.Backups.VerifyAsync(call["name"], call["volume"], call.Read("all", false), call.Aborted)),
-        new Route("POST resume", Role.Administrator, "backup resume", "Make a restored site the real one")
+        new Route("POST restored-site/resume", Role.Administrator, "backup resume", "Make a restored site the real one")
             .Does(call => call.Operations.Backups.ResumeAsync(call.Aborted)),
     ];
 
@@ -34,5 +35,11 @@ internal static class BackupRoutes
         var added = await call.Operations.Backups.AddAsync(asked, call.Aborted);
         call.Subject = $"{added.Backup.Name} at {added.Backup.Location}";
         return added;
+    }
+
+    private static Task ChangeAsync(ApiCall call, BackupSettings settings)
+    {
+        call.Subject = settings.Summarize();
+        return call.Operations.Backups.ChangeAsync(call["name"], settings, call.Aborted);
     }
 }

@@ -38,7 +38,12 @@ internal static class ClusterRoutes
         var tolerance = call.Gateway.Machines.View.Machines.Count > 0 ? call.Operations.Machines.List(reports).Summary : null;
         var warning = NfsExposure.Describe(call.Gateway.Options, volumes.Select(volume => volume.Name))
             ?? NfsExposure.DescribeMissing(call.Gateway);
-        return new Overview(Health.Of(volumes, alerts, hosts, tolerance) with { Warning = warning }, volumes, alerts, gateways, silent);
+        List<StatusReport> statuses = [.. gateways.Select(gateway => gateway.Status)];
+        return new Overview(Health.Of(volumes, alerts, hosts, tolerance) with { Warning = warning }, volumes, alerts, gateways, silent)
+        {
+            Backups = BackupReport.Gather(statuses),
+            RestoredSite = RestoredSiteReport.Gather(statuses),
+        };
     }
 
     /// <summary>Chooses the owner's view of each volume, if the owner has answered.</summary>
@@ -94,7 +99,14 @@ internal static class ClusterRoutes
 /// <param name="Silent">The gateways that did not respond. Their entries are missing.</param>
 internal sealed record Overview(
     Health Health, IReadOnlyList<VolumeReport> Volumes, IReadOnlyList<Alert> Alerts, IReadOnlyList<GatewayReport> Gateways,
-    IReadOnlyList<string> Silent);
+    IReadOnlyList<string> Silent)
+{
+    /// <summary>The backups, with the volumes of all gateways; empty if there is none. Absent from an earlier version.</summary>
+    public IReadOnlyList<BackupReport>? Backups { get; init; }
+
+    /// <summary>Null unless the site is a rehearsal of a restore, or a volume still needs the backup.</summary>
+    public RestoredSiteReport? RestoredSite { get; init; }
+}
 
 /// <param name="Name">The name of the gateway.</param>
 /// <param name="Console">The URL of its console. Null if other machines cannot reach it.</param>

@@ -2,8 +2,10 @@ using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Gateway.Cluster.Backups;
 using Gateway.Cluster.Records;
+using Gateway.Cluster.Reports;
 using Gateway.FileSystem;
 using Gateway.Hosting;
+using Gateway.Hosting.Monitoring;
 using Gateway.Replication.Backups;
 using Gateway.Replication.Control;
 
@@ -162,8 +164,7 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
         ? RecoveryKey.Parse(Site.Seal.OpenSetting(key))
         : throw new OperationException(ErrorCode.NotFound, "there is no backup, and so no recovery key", "run nasgate backup add");
 
-    private BackupReport Describe(BackupEntry backup) =>
-        BackupReport.Of(backup, Keeper.ProgressOf(backup), gateway.Volumes.Lifecycles.Select(one => one.Volume));
+    private BackupReport Describe(BackupEntry backup) => BackupReports.Describe(gateway, backup);
 
     private async Task ChangeAsync(Func<BackupsRecord, BackupsRecord> change, CancellationToken cancellation)
     {

@@ -13,7 +13,7 @@ internal record BackupSettings
     public long? KeepSeconds { get; init; }
 
     /// <summary>The first state of so many months stays too; 0 by default.</summary>
-    public int? Months { get; init; }
+    public int? Monthly { get; init; }
 
     /// <summary>For how long nobody can delete what is kept, also not the owner of the bucket; 0 by default.</summary>
     public long? LockSeconds { get; init; }
@@ -30,11 +30,24 @@ internal record BackupSettings
     /// <summary>The region of the bucket.</summary>
     public string? Region { get; init; }
 
-    /// <summary>The access key for the bucket, as ID:SECRET.</summary>
+    /// <summary>The access key for the bucket, as ID:SECRET. It is stored encrypted, and never returned.</summary>
     public string? Credentials { get; init; }
 
     /// <summary>The generated method would print the credentials.</summary>
     public sealed override string ToString() => GetType().Name;
+
+    /// <summary>The settings that are given, for the audit trail. A text may hold a secret, so only its name is there.</summary>
+    public string Summarize()
+    {
+        (string Name, long? Value)[] numbers =
+        [
+            ("keepSeconds", KeepSeconds), ("monthly", Monthly), ("lockSeconds", LockSeconds), ("bytesPerSecond", BytesPerSecond),
+            ("warnAfterSeconds", WarnAfterSeconds),
+        ];
+        (string Name, string? Value)[] texts = [("endpoint", Endpoint), ("region", Region), ("credentials", Credentials)];
+        return string.Join(' ', numbers.Where(one => one.Value is not null).Select(one => $"{one.Name}={one.Value}")
+            .Concat(texts.Where(one => one.Value is not null).Select(one => one.Name)));
+    }
 
     /// <param name="entry">With open credentials.</param>
     /// <exception cref="OperationException">A value is out of its bounds.</exception>
@@ -46,7 +59,7 @@ internal record BackupSettings
         {
             Place = new BackupPlace(place.Location, Endpoint ?? place.Endpoint, Region ?? place.Region, Credentials ?? place.Credentials),
             KeepSeconds = KeepSeconds ?? entry.KeepSeconds,
-            Months = Months ?? entry.Months,
+            Months = Monthly ?? entry.Months,
             LockSeconds = LockSeconds ?? entry.LockSeconds,
             BytesPerSecond = BytesPerSecond ?? entry.BytesPerSecond,
             WarnAfterSeconds = WarnAfterSeconds ?? entry.WarnAfterSeconds,
@@ -60,8 +73,8 @@ internal record BackupSettings
 
     private void Validate()
     {
-        Require(KeepSeconds, 1, SecondsMax, "a backup is kept for up to ten years");
-        Require(Months, 0, MonthsMax, $"up to {MonthsMax} months can be kept");
+        Require(KeepSeconds, 1, SecondsMax, "earlier states are kept for a second to ten years");
+        Require(Monthly, 0, MonthsMax, $"up to {MonthsMax} months can be kept");
         Require(LockSeconds, 0, 365 * TimeSpan.SecondsPerDay, "a lock lasts for up to a year, and is renewed for all that is kept");
         Require(WarnAfterSeconds, 120, SecondsMax, "a backup is always a minute behind, so it is late after two minutes at the earliest");
         Require(BytesPerSecond == 0 ? null : BytesPerSecond, BytesPerSecondMin, long.MaxValue, "the rate must be at least 0.3 MiB/s, or 0");

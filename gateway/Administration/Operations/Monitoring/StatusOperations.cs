@@ -4,6 +4,7 @@ using Gateway.Cluster.Machines.Failures;
 using Gateway.Cluster.Records;
 using Gateway.Cluster.Reports;
 using Gateway.Hosting;
+using Gateway.Hosting.Monitoring;
 using Gateway.Hosting.Serving;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Links;
@@ -45,6 +46,8 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
         Processes = gateway.Formats.Processes,
         EncryptionAtRest = ListEncryption(volumes),
         Loops = gateway.Loops.Reports,
+        Backups = BackupReports.List(gateway),
+        RestoredSite = BackupReports.DescribeRestore(gateway.Backups.Restored),
     };
 
     /// <summary>Reports the volumes as this gateway sees them, and whether it could serve them.</summary>

@@ -10,6 +10,7 @@ internal static class OpenApiParameters
     {
         ["address"] = ("string", null, "An IP address, without a prefix."),
         ["after"] = ("integer", "int64", "Continue after this: the `next` of the last page, or the last `second` of the load."),
+        ["all"] = ("boolean", null, "Read all of the present state, and not only a sample."),
         ["at"] = ("string", null, "A time such as 2026-12-18T14:05:00Z, or the name of a snapshot. The current version if absent."),
         ["before"] = ("string", null, "Only records before this time (RFC 3339). The `time` of the last record gives the next page."),
         ["below"] = ("boolean", null, "Include all directories below. The names are then paths from `path`."),

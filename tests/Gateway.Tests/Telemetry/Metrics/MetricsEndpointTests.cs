@@ -1,7 +1,9 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Net;
+using Gateway.Cluster.Reports;
 using Gateway.EtcdServer;
+using Gateway.Hosting.Monitoring;
 using Gateway.Protocol.Smb2;
 using Gateway.Replication.Links.Tls;
 using Gateway.Replication.Owner;
@@ -113,6 +115,27 @@ public sealed class MetricsEndpointTests
             Assert.That(read.Value("nasgate_volume_node_up", "volume=\"files\"", "node=\"n2\""), Is.Zero);
             Assert.That(read.Value("nasgate_volume_node_owed", "volume=\"files\"", "node=\"n2\""), Is.EqualTo(5));
         });
+    }
+
+    [Test]
+    public async Task Backups_are_told_of_by_backup_and_volume()
+    {
+        BackupProgress[] volumes =
+        [
+            new() { Volume = "files", CompleteAt = DateTimeOffset.FromUnixTimeSeconds(1_800_000_060), CheckedAt = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000), DamagedObjects = 2 },
+            new() { Volume = "more", UnsentBytes = 700, LostBytes = 5, IsLate = true, Problem = "the disk is away" },
+            new() { Volume = "third", CheckProblem = "no listing" },
+        ];
+        var backup = new BackupReport { Name = "usb", Location = "/mnt/disk", Volumes = volumes, UnknownVolumes = ["elsewhere"] };
+        using var metrics = new BackupMetrics(() => BackupReports.ToReadings([backup]), _time);
+        var read = await ReadAsync();
+        string[] names = ["complete_timestamp_seconds", "checked_timestamp_seconds", "unsent_bytes", "lost_bytes", "damaged", "late", "failing"];
+        Assert.That(ValuesOf("files"), Is.EqualTo(new[] { 1_800_000_060, 1_800_000_000, 0, 0, 2, 0, 0 }));
+        Assert.That(ValuesOf("more"), Is.EqualTo(new[] { 0, 0, 700, 5, 0, 1, 1 }));
+        Assert.That(ValuesOf("third"), Is.EqualTo(new[] { 0, 0, 0, 0, 0, 0, 1 }));
+        Assert.That(read.Find("nasgate_backup_failing", "volume=\"elsewhere\""), Is.Empty);
+
+        double[] ValuesOf(string volume) => [.. names.Select(name => read.Value($"nasgate_backup_{name}", "backup=\"usb\"", $"volume=\"{volume}\""))];
     }
 
     [Test]

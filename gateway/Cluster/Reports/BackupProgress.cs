@@ -1,12 +1,15 @@
-namespace Gateway.Cluster.Backups;
+namespace Gateway.Cluster.Reports;
 
-/// <summary>The backup of one volume, as its owner knows it.</summary>
+/// <summary>The backup of one volume, as its owner knows it. Scripts rely on the names.</summary>
 internal sealed record BackupProgress
 {
     public required string Volume { get; init; }
 
-    /// <summary>The backup has everything that was acknowledged before this time. Null if it has no whole point.</summary>
+    /// <summary>The backup has everything that was acknowledged before this time. Null if it is not complete yet.</summary>
     public DateTimeOffset? CompleteAt { get; init; }
+
+    /// <summary>That time, or else the adding of the backup, is more than <c>warnAfterSeconds</c> ago.</summary>
+    public bool IsLate { get; init; }
 
     /// <summary>The content that waited to be sent at the last point.</summary>
     public long UnsentBytes { get; init; }

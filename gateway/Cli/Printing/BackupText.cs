@@ -1,9 +1,8 @@
 using Gateway.Administration.Operations.Backups;
-using Gateway.Cli.Printing;
-using Gateway.Cluster.Backups;
+using Gateway.Cluster.Reports;
 using Gateway.Settings;
 
-namespace Gateway.Cli.Backups;
+namespace Gateway.Cli.Printing;
 
 /// <summary>Backups as text.</summary>
 internal static class BackupText
@@ -21,15 +20,18 @@ internal static class BackupText
             backup.Volumes.Sum(volume => volume.UnsentBytes) is > 0 and var unsent ? $"{StatusTables.Size(unsent)} to send" : null,
             !checks.Contains(null) && checks.Min() is { } last ? $"checked on {Time(last)[..10]}" : "not checked yet",
             backup.LockSeconds > 0 ? $"locked for {Duration(backup.LockSeconds)}" : "not locked",
+            backup.Volumes.Any(volume => volume.IsLate) ? "LATE" : null,
             backup.Volumes.Select(ProblemOf).FirstOrDefault(problem => problem is not null),
         ];
         return string.Join(", ", parts.OfType<string>());
     }
 
+    public static bool NeedsAttention(BackupReport backup) => backup.Volumes.Any(volume => volume.IsLate || ProblemOf(volume) is not null);
+
     public static (string Name, object? Value)[] FieldsOf(BackupReport backup) =>
     [
-        ("name", backup.Name), ("location", backup.Location), ("endpoint", backup.Endpoint), ("state", StateOf(backup)),
-        ("keep", Duration(backup.KeepSeconds)), ("monthly", backup.Months),
+        ("name", backup.Name), ("location", backup.Location), ("endpoint", backup.Endpoint), ("region", backup.Region),
+        ("state", StateOf(backup)), ("keep", Duration(backup.KeepSeconds)), ("monthly", backup.Monthly),
         ("rate", backup.BytesPerSecond == 0 ? "no limit" : $"{StatusTables.Size(backup.BytesPerSecond)}/s"),
         ("warn after", Duration(backup.WarnAfterSeconds)),
         .. backup.Volumes.Select(
@@ -52,5 +54,6 @@ internal static class BackupText
         volume.Problem is { } problem ? $"FAILS: {problem}"
         : volume.LostBytes > 0 ? $"lacks {StatusTables.Size(volume.LostBytes)} that the volume has lost"
         : volume.DamagedObjects > 0 ? $"the last check found {volume.DamagedObjects} damaged objects"
+        : volume.CheckProblem is { } obstacle ? $"cannot be checked: {obstacle}"
         : null;
 }
