@@ -1,4 +1,5 @@
 import { type Api, ask, may, type Role } from "./api";
+import { add as addBackup, resume } from "./backups/Forms";
 import { importKeytab, join as joinDomain } from "./domain/Join";
 import { setName, setNetwork, setNfs } from "./pages/ClusterSettings";
 import { add as addDisk } from "./pages/Disks";
@@ -33,6 +34,8 @@ const forms: Remedy[] = [
   ["node replace NAME NEW", "Replace NAME", ({ volume, name }) => joinNode(volume.name, name)],
   ["node lost NAME", "Rebuild NAME", ({ volume, name }) => lose(volume.name, name)],
   ["history exclude", "Exclude folder", ({ volume }) => exclude(volume.name)],
+  ["backup add", "Add backup", () => addBackup],
+  ["backup resume", "Resume", () => resume],
   ["disk add", "Add disk", ({ volume }) => addDisk(!!volume.layout)],
   ["invite(?! --cancel)", "Add a machine", async () => invite(!(await ask<Api["MachineList"]>("GET machines")).isJoined)],
   ["machine remove (?!on another)NAME", "Remove NAME", ({ name }) => removeMachine(name)],
@@ -49,6 +52,7 @@ const forms: Remedy[] = [
 const pages = {
   Files: "permission set",
   Snapshots: "history|snapshot",
+  Backups: "backup",
   Shares: "share|export",
   Users: "user|group|token",
   Domain: "domain",

@@ -2,6 +2,7 @@ import {
   Bell,
   Building2,
   Settings as Cog,
+  DatabaseBackup,
   Folder,
   Gauge,
   History,
@@ -23,6 +24,7 @@ import { type Api, isUser, logOut, may, origin, session } from "./api";
 import { consoles, useOverview } from "./failover";
 import { Account } from "./pages/Account";
 import { Audit } from "./pages/Audit";
+import { Backups } from "./pages/Backups";
 import { Clients } from "./pages/Clients";
 import { Domain } from "./pages/Domain";
 import { Events } from "./pages/Events";
@@ -48,6 +50,7 @@ const pages = [
   home,
   { title: "Files", icon: Folder, Page: Files, hasVolume: true },
   { title: "Snapshots", icon: History, Page: Snapshots, hasVolume: true },
+  { title: "Backups", icon: DatabaseBackup, Page: Backups, hasVolume: false },
   { title: "Shares", icon: Share2, Page: Shares, hasVolume: false },
   { title: "Users", icon: UsersIcon, Page: Users, hasVolume: false },
   { title: "Domain", icon: Building2, Page: Domain, hasVolume: false },

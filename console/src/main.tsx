@@ -10,6 +10,7 @@ import "./style/base.css";
 import "./style/layout.css";
 import "./style/parts.css";
 import "./style/files.css";
+import "./style/backups.css";
 
 const refusal = new Store<Error | undefined>(undefined);
 

@@ -41,6 +41,13 @@ export function duration(seconds: number) {
   return seconds < 129600 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86400)} days`;
 }
 
+/** A duration for a field that counts days, without rounding. */
+export const exactDays = (seconds: number) =>
+  seconds % 86400 === 0 ? `${seconds / 86400}` : seconds % 3600 === 0 ? `${seconds / 3600}h` : `${seconds}s`;
+
+/** The value of such a field, as commands take it. */
+export const withUnit = (days: string) => (/\d\s*$/.test(days) ? `${days.trim()}d` : days);
+
 export const age = (since: string) => duration((Date.now() - Date.parse(since)) / 1000);
 
 /** In the browser's time zone: 2026-12-18 14:05:00. */

@@ -10,8 +10,8 @@ import { Table } from "../ui/Table";
 
 const tones = { notice: "calm", warning: "warning", critical: "bad" } as const;
 
-/** The subject of an alert about a volume begins with its name. */
-export const volumeOf = ({ subject }: Api["Alert"]) => subject.split("/")[0];
+/** The subject of an alert about a volume begins with its name, or with that of a backup and then its name. */
+export const volumeOf = ({ rule, subject }: Api["Alert"]) => subject.split("/")[/^Backup/.test(rule) ? 1 : 0];
 
 const silence = ({ id, summary }: Api["Alert"]) =>
   action({

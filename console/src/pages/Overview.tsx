@@ -2,6 +2,7 @@ import { Check, TriangleAlert, X } from "lucide";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type Api, ask, url } from "../api";
+import { BackupNote } from "../backups/State";
 import { link, type PageProps } from "../place";
 import { usePolling, useResource } from "../polling";
 import { count, number, plain, size } from "../text";
@@ -67,6 +68,7 @@ export function Overview({ cluster, volume }: PageProps) {
           <Advice text={cluster.health.warning} />
         </p>
       )}
+      <BackupNote cluster={cluster} />
       <div class="figures">
         <Figure title="Free space" value={volume.totalBytes ? size(volume.availableBytes) : "?"}>
           <Meter label="Space used" used={used} of={volume.totalBytes} />

@@ -2,7 +2,7 @@ import { Camera } from "lucide";
 import { type Api, ask, url } from "../api";
 import { link, type PageProps, parameter } from "../place";
 import { useResource } from "../polling";
-import { command, duration, moment, size, when } from "../text";
+import { command, duration, exactDays, moment, size, when, withUnit } from "../text";
 import { Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
 import { Card } from "../ui/parts";
@@ -43,10 +43,7 @@ const plan = (volume: string, schedule: Api["ScheduleReport"]) =>
       ask(url`PUT volumes/${volume}/schedule`, Object.fromEntries(Object.entries(counts).map(([kind, kept]) => [kind, Number(kept)]))),
   });
 
-const exactDays = (seconds: number) =>
-  seconds % 86400 === 0 ? `${seconds / 86400}` : seconds % 3600 === 0 ? `${seconds / 3600}h` : `${seconds}s`;
 const isZero = (days: string) => days.trim() === "0";
-const withUnit = (days: string) => (/\d\s*$/.test(days) ? `${days.trim()}d` : days);
 
 const keep = ({ name: volume, history }: Api["VolumeReport"]) =>
   action({

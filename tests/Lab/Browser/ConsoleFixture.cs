@@ -15,7 +15,7 @@ public abstract class ConsoleFixture
 
     private protected Nasgate Nasgate { get; private set; } = null!;
 
-    private protected HostProcess Gateway { get; private set; } = null!;
+    private protected HostProcess Gateway { get; set; } = null!;
 
     private protected LabBrowser Browser { get; private set; } = null!;
 

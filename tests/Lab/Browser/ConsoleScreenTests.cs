@@ -10,7 +10,7 @@ namespace Gateway.Lab.Browser;
 public sealed class ConsoleScreenTests : ConsoleFixture
 {
     private static readonly string[] Screens =
-        ["Audit", "Jobs", "Files", "Snapshots", "Shares", "Users", "Domain", "Quotas", "Clients", "Machines", "Nodes", "Events", "Settings", "Overview"];
+        ["Audit", "Jobs", "Files", "Snapshots", "Backups", "Shares", "Users", "Domain", "Quotas", "Clients", "Machines", "Nodes", "Events", "Settings", "Overview"];
 
     private SmbTarget _viewer = null!;
     private SmbSession _session = null!;

@@ -1,0 +1,88 @@
+import { Printer } from "lucide";
+import type { Api } from "../api";
+import { command, moment } from "../text";
+import { Copyable, Icon, Name } from "../ui/parts";
+
+type Backup = Api["BackupReport"];
+
+export const isBucket = ({ location }: { location: string }) => /^s3:\/\//i.test(location);
+
+/** The file for the access key in the commands that are shown. */
+export const keyFile = "access-key";
+
+const data = "/srv/nasgate";
+
+/** It is typed from paper, so a line must not break at the hyphen of an option. */
+const Command = ({ of }: { of: string }) => <pre>{of.split(/( +)/).map((part) => (part.trim() ? <span>{part}</span> : part))}</pre>;
+
+/** All that a restore needs, but the access key: who finds the sheet must not be able to reach the bucket with it. */
+export function Sheet({ backup, recoveryKey }: { backup: Backup; recoveryKey: string }) {
+  const { name, location, endpoint, region } = backup;
+  const access = { endpoint: endpoint ?? "", region: region ?? "", credentials: isBucket(backup) && keyFile };
+  const facts = { Backup: name, Location: location, Endpoint: endpoint, Region: region, Date: moment(Date.now()).slice(0, 10) };
+  return (
+    <>
+      <p class="note warning">
+        Print this sheet, and keep it in another building. Without the key, nobody can read the backup.
+        <span class="remedies">
+          <button type="button" class="first" onClick={() => print()}>
+            <Icon of={Printer} />
+            Print
+          </button>
+        </span>
+      </p>
+      <section class="sheet" aria-label="Recovery sheet">
+        <h3>Nasgate recovery sheet</h3>
+        <Facts of={facts} />
+        <h4>Recovery key</h4>
+        <div class="key">
+          <Copyable text={recoveryKey} />
+        </div>
+        <p>The key has only the digits 0 to 9 and the letters A to F. With it, anybody who can reach the backup can read all files.</p>
+        <h4>If the server is lost</h4>
+        <ol>
+          <li>Install Nasgate on a machine with enough space.</li>
+          {isBucket(backup) ? (
+            <li>
+              Get an access key for the bucket from its provider. Write it into the file <code>{keyFile}</code> as one line,{" "}
+              <code>ID:SECRET</code>, and run:
+              <Command of={`chmod 600 ${keyFile}`} />
+            </li>
+          ) : (
+            <li>Mount the disk with the backup. If it has another path there, use that one below.</li>
+          )}
+          <li>
+            Restore into an empty directory. The command asks for the key.
+            <Command of={command("backup restore", [location], { ...access, data })} />
+          </li>
+          <li>
+            Start the server. It prints how to serve the network, and clients can then work. Keep the backup connected while the content is
+            copied back.
+            <Command of={command("up", [], { data })} />
+          </li>
+          <li>
+            Make it the real site, from a second terminal. Leave this out in a rehearsal, while the old server still runs.
+            <Command of={command("backup resume", [], { data })} />
+          </li>
+        </ol>
+      </section>
+    </>
+  );
+}
+
+/** Names with their values. Those without a value are left out. */
+export const Facts = ({ of }: { of: Record<string, string | null | false> }) => (
+  <dl class="facts">
+    {Object.entries(of).map(
+      ([name, value]) =>
+        value && (
+          <>
+            <dt>{name}</dt>
+            <dd>
+              <Name of={value} />
+            </dd>
+          </>
+        ),
+    )}
+  </dl>
+);
