@@ -7,10 +7,8 @@ type Backup = Api["BackupReport"];
 
 export const isBucket = ({ location }: { location: string }) => /^s3:\/\//i.test(location);
 
-/** The file for the access key in the commands that are shown. */
-export const keyFile = "access-key";
-
-const data = "/srv/nasgate";
+/** The file for the access key in the commands that are shown. They follow disaster.md. */
+export const keyFile = "/etc/nasgate/s3";
 
 /** It is typed from paper, so a line must not break at the hyphen of an option. */
 const Command = ({ of }: { of: string }) => <pre>{of.split(/( +)/).map((part) => (part.trim() ? <span>{part}</span> : part))}</pre>;
@@ -41,30 +39,35 @@ export function Sheet({ backup, recoveryKey }: { backup: Backup; recoveryKey: st
         <p>The key has only the digits 0 to 9 and the letters A to F. With it, anybody who can reach the backup can read all files.</p>
         <h4>If the server is lost</h4>
         <ol>
-          <li>Install Nasgate on a machine with enough space.</li>
+          <li>Install the package of Nasgate, in this version or a later one, on a machine with enough space. Do not start it yet.</li>
           {isBucket(backup) ? (
             <li>
-              Get an access key for the bucket from its provider. Write it into the file <code>{keyFile}</code> as one line,{" "}
-              <code>ID:SECRET</code>, and run:
-              <Command of={`chmod 600 ${keyFile}`} />
+              Get an access key for the bucket from its provider. Write it into <code>{keyFile}</code> as one line, <code>ID:SECRET</code>.
+              <Command of={`sudo chown nasgate ${keyFile}`} />
+              <Command of={`sudo chmod 600 ${keyFile}`} />
             </li>
           ) : (
-            <li>Mount the disk with the backup. If it has another path there, use that one below.</li>
+            <li>Mount the disk with the backup, so that the user nasgate can read it. If it has another path there, use that one below.</li>
           )}
           <li>
-            Restore into an empty directory. The command asks for the key.
-            <Command of={command("backup restore", [location], { ...access, data })} />
+            Restore. The command asks for the recovery key.
+            <Command of="sudo install -d -m 700 -o nasgate /var/lib/nasgate" />
+            <Command of={`sudo -u nasgate ${command("backup restore", [location], access)}`} />
           </li>
           <li>
-            Start the server. It prints how to serve the network, and clients can then work. Keep the backup connected while the content is
-            copied back.
-            <Command of={command("up", [], { data })} />
+            Start the server, and let the clients in. Keep the backup connected while the content is copied back.
+            <Command of="sudo systemctl enable --now nasgate" />
+            <Command of="sudo nasgate setting set network on" />
           </li>
           <li>
-            Make it the real site, from a second terminal. Leave this out in a rehearsal, while the old server still runs.
-            <Command of={command("backup resume", [], { data })} />
+            Make it the real site, but only if the old one is gone. Leave this out in a rehearsal.
+            <Command of="sudo nasgate backup resume" />
           </li>
         </ol>
+        <p>
+          Without the package, run only the commands of nasgate, without sudo and each with <code>--data DIR</code>, and start the server
+          with <code>nasgate up</code>.
+        </p>
       </section>
     </>
   );

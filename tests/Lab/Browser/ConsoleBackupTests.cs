@@ -65,11 +65,11 @@ public sealed class ConsoleBackupTests : ConsoleFixture
             Console.Dialog,
             ["Place=bucket", "Bucket=s3://bucket/office", "Endpoint=http://127.0.0.1:9000", "Region=home", "Access key ID=an-id", "Secret access key=hunter2", "Days to lock=14"]);
         await Expect(Console.Dialog.Locator("code")).ToHaveTextAsync(
-            "nasgate backup add s3://bucket/office --endpoint http://127.0.0.1:9000 --region home --credentials access-key --lock 14d");
+            "nasgate backup add s3://bucket/office --endpoint http://127.0.0.1:9000 --region home --credentials /etc/nasgate/s3 --lock 14d");
         await Console.InspectAsync("Backup-form");
         await ConsolePage.SubmitAsync(Console.Dialog);
 
-        await Expect(Sheet).ToContainTextAsync("backup restore s3://bucket/office --endpoint http://127.0.0.1:9000 --region home --credentials access-key");
+        await Expect(Sheet).ToContainTextAsync("backup restore s3://bucket/office --endpoint http://127.0.0.1:9000 --region home --credentials /etc/nasgate/s3");
         Assert.That(
             request!.ToJsonString(),
             Is.EqualTo("""{"location":"s3://bucket/office","endpoint":"http://127.0.0.1:9000","region":"home","credentials":"an-id:hunter2","lockSeconds":1209600}"""));
@@ -108,9 +108,9 @@ public sealed class ConsoleBackupTests : ConsoleFixture
         await Console.GoAsync("Backups");
         await ConsolePage.PressAsync(Console.Card("Backup safe"), "Recovery sheet");
         await ConsolePage.SubmitAsync(Console.Dialog);
-        var (key, restore) = (await Sheet.Locator(".key code").InnerTextAsync(), await Sheet.Locator("pre").First.InnerTextAsync());
+        var (key, restore) = (await Sheet.Locator(".key code").InnerTextAsync(), await Sheet.Locator("pre", new() { HasText = "backup restore" }).InnerTextAsync());
         await Gateway.KillAsync();
-        await Nasgate.ShellAsync($"echo {key} | {restore.Replace("/srv/nasgate", Directory["restored"])}");
+        await Nasgate.ShellAsync($"echo {key} | {restore.Replace("sudo -u nasgate ", "")} --data {Directory["restored"]}");
 
         Gateway.Dispose();
         Gateway = await Nasgate.UpAsync(Directory["restored"], "--memory", "600M");

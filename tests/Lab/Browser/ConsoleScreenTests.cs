@@ -33,6 +33,7 @@ public sealed class ConsoleScreenTests : ConsoleFixture
             nasgate permission set /accounts --write design --recursive
             nasgate verify
             nasgate export set /files --client 10.77.0.1,no_root_squash
+            nasgate backup add usb
             """);
         _session.WriteAll("minutes.txt", "changed"u8);
         _session.Ask(Smb2Command.Lock, Bodies.Lock(_session.CreateFile("budget.ods"), (0UL, 100UL, 0x12u))).Require(NtStatus.Success);
