@@ -77,7 +77,9 @@ public sealed record VolumeRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ulong RestoredBefore { get; init; }
 
-    /// <summary>The last class of the layout that a restore has dropped. Files still have these numbers, so they are not used again.</summary>
+    /// <summary>
+    /// The last class of the layout that a restore has dropped. Files still have these numbers, so they are not used again.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public byte RestoredLastClass { get; init; }
 

@@ -1,9 +1,11 @@
 using System.Net.Sockets;
 using Gateway.Administration.Api.Access;
 using Gateway.Cli.Processes;
+using Gateway.Cluster.Backups;
 using Gateway.Cluster.Records;
 using Gateway.EtcdServer;
 using Gateway.Identity.Users;
+using Gateway.Replication.Backups;
 using Gateway.Replication.Links;
 using Gateway.Settings;
 using Gateway.Tests.Hosting;
@@ -18,12 +20,13 @@ internal sealed class TestGateway : IDisposable
     public const string Password = "correct horse";
     private const int DiskMebibytes = 192;
 
-    private readonly CancellationTokenSource _stop = new();
     private readonly SmallDisks? _disks;
     private readonly GatewayOptions _options;
     private readonly HttpClient _http;
-    private readonly Task _running;
     private readonly List<Access> _accesses = [];
+    private CancellationTokenSource _stop = new();
+    private Task _running;
+    private string? _backup;
 
     public TestGateway(bool withSmallDisk = true)
     {
@@ -116,6 +119,25 @@ internal sealed class TestGateway : IDisposable
         }
     }
 
+    /// <summary>Backs up, loses the data directory, and starts again from the backup. All connections end.</summary>
+    public async Task RestoreFromBackupAsync()
+    {
+        var (data, outside) = (_options.Process.DataDirectory, _backup = Directory.CreateTempSubdirectory("nasgate-model-backup").FullName);
+        var key = RecoveryKey.Parse((string)Api.Ask("POST backups", new { location = outside, name = "usb" })["recoveryKey"]!);
+        Api.Ask($"POST {ApiSession.Volume}/backups/usb/sync");
+        await _stop.CancelAsync();
+        await _running;
+        _stop.Dispose();
+        _stop = new CancellationTokenSource();
+        Directory.Delete(data, recursive: true);
+
+        var backup = await Backup.OpenAsync(new DirectoryTarget(outside), key, default);
+        await new BackupRestore(backup, new BackupPlace(outside), key, data, Clock) { Choice = new(), Nodes = 1 }.RunAsync(default);
+        _running = UpProcess.RunAsync(_options, nodeCount: 1, witness: false, _stop.Token);
+        Mount("/files", "", Person.Admin).Dispose();
+        if (!Patience.Until(HasFirstUser)) throw new TimeoutException("The restored gateway does not start.");
+    }
+
     public void Dispose()
     {
         Disconnect();
@@ -129,6 +151,7 @@ internal sealed class TestGateway : IDisposable
         {
             _stop.Dispose();
             if (_disks is null) Directory.Delete(_options.Process.DataDirectory, recursive: true);
+            if (_backup is not null) Directory.Delete(_backup, recursive: true);
             _disks?.Dispose();
         }
     }

@@ -2,9 +2,13 @@ using System.Net;
 using System.Net.Sockets;
 using Gateway.Cli;
 using Gateway.Cli.Processes;
+using Gateway.Cluster.Records;
 using Gateway.EtcdServer;
+using Gateway.Replication.Control.Etcd;
+using Gateway.Settings;
 using Gateway.Tests.Hosting;
 using Gateway.Tests.Nfs.Rpc;
+using NodeOptions = Gateway.Settings.NodeOptions;
 
 namespace Gateway.Tests.Cli.Backups;
 
@@ -51,11 +55,7 @@ public sealed class RehearsalTests : FireFixture
         await using var real = await StartAsync();
         await AddBackupAsync();
         await CallAsync("backup sync");
-        await RunAsync(ExitCode.Success, $"backup restore {Disk} --key-file {KeyFile}", data: data);
-        var options = LocalGateway.Options(data);
-        options = options with { Process = options.Process with { SecretFile = Path.Join(data, "secret") }, HttpPort = port };
-        await using var second = new Server(stop => UpProcess.RunAsync(options, nodeCount: 3, witness: false, stop));
-        await Eventually.HoldsAsync(async () => await Gateway.Cli.CommandLine.RunAsync(["file", "mkdir", "/second", "--data", data, "--http-port", $"{port}"], _ => null) == 0);
+        await using var second = await RehearseAsync(data, port);
 
         await WriteFilesAsync();
         await CallAsync("backup sync");
@@ -69,6 +69,52 @@ public sealed class RehearsalTests : FireFixture
 
         await ReadAsync("extract", Path.Join(Outside, "latest"));
         Assert.That(Directory.GetFileSystemEntries(Path.Join(Outside, "latest")).Select(Path.GetFileName), Is.EqualTo((string[])["second"]));
+    }
+
+    [Test]
+    public async Task A_rehearsal_knows_no_node_of_separate_services_although_it_has_their_secret()
+    {
+        await using var etcd = await EtcdCluster.StartAsync();
+        var control = new ControlOptions { Etcd = new EtcdOptions { Endpoints = etcd.Addresses } };
+        SharedSecret.LoadOrCreate(SecretFile);
+        await using Server n0 = Node("n0"), n1 = Node("n1"), n2 = Node("n2");
+        await using var real = new Server(stop => GatewayProcess.RunAsync(Options with { Id = "gw", Replicas = 3, Control = control }, stop));
+        await WriteFilesAsync();
+        await AddBackupAsync();
+        await CallAsync("backup sync");
+        var (data, port, epoch) = (Path.Join(Outside, "second"), FreePort.Find(), (await AwaitAllCopiesAsync()).Epoch);
+
+        await using (await RehearseAsync(data, port))
+        {
+            await RunAsync(ExitCode.Success, $"heal --now --http-port {port}", data: data);
+            await RunAsync(ExitCode.Success, $"verify --http-port {port}", data: data);
+        }
+
+        Assert.That(await RunAsync(ExitCode.Success, "cluster export -", data: data), Does.Contain("node1").And.Not.Contain("\"n0\"").And.Not.Contain("nodes/"));
+        await PutAsync("/later", "the real site goes on");
+        await CallAsync("backup sync");
+        Assert.That((await AwaitAllCopiesAsync()).Epoch, Is.EqualTo(epoch));
+
+        Server Node(string id) => new(stop => NodeProcess.RunAsync(
+            new NodeOptions
+            {
+                Process = Options.Process with { DataDirectory = Path.Combine(Data, id) },
+                Id = id,
+                Listen = new IPEndPoint(IPAddress.Loopback, FreePort.Find()),
+                Control = control,
+            },
+            stop));
+    }
+
+    /// <summary>Restores beside the real site, and creates the directory <c>second</c> there.</summary>
+    private async Task<Server> RehearseAsync(string data, int httpPort)
+    {
+        await RunAsync(ExitCode.Success, $"backup restore {Disk} --key-file {KeyFile}", data: data);
+        var options = LocalGateway.Options(data);
+        options = options with { Process = options.Process with { SecretFile = Path.Join(data, "secret") }, HttpPort = httpPort };
+        var server = new Server(stop => UpProcess.RunAsync(options, nodeCount: 3, witness: false, stop));
+        await Eventually.HoldsAsync(async () => await CommandLine.RunAsync(["file", "mkdir", "/second", "--data", data, "--http-port", $"{httpPort}"], _ => null) == 0);
+        return server;
     }
 
     private List<string> Describe() => ListObjects().ConvertAll(file => $"{file.FullName} {file.LastWriteTimeUtc.Ticks}");

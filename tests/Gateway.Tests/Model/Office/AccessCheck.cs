@@ -6,13 +6,15 @@ namespace Gateway.Tests.Model.Office;
 /// <summary>Tries what people can do over SMB, NFS and the API, asks <c>permission explain</c>, and compares all with the plan.</summary>
 internal sealed class AccessCheck(Office office)
 {
+    public const int ItemsMax = 4;
+
     private Plan Plan => office.Plan;
 
     /// <summary>All users on the items that a step has touched, and a sample of the rest, also in the past.</summary>
     public void Run(IEnumerable<Item> touched)
     {
         var random = office.Random;
-        var items = touched.Select(item => Plan.Items[item.Name]).Where(item => !item.IsDeleted).OrderBy(_ => random.Next()).Take(4).ToList();
+        var items = touched.Select(item => Plan.Items[item.Name]).Where(item => !item.IsDeleted).OrderBy(_ => random.Next()).Take(ItemsMax).ToList();
         foreach (var item in items.Append(random.Pick(Plan.Files)).OfType<Item>())
         {
             foreach (var desk in office.Desks) Add(Violation.Permission, FindWrong(desk, item));

@@ -34,5 +34,15 @@ internal sealed class Office(TestGateway gateway, Random random, Report report) 
     /// <summary>Makes a call that marks a second for its undo.</summary>
     public void Wait(Action call) => gateway.Clock.TickDuring(ShortSecond, call);
 
+    public void RestoreFromBackup()
+    {
+        report.Step("backup add, backup restore");
+        var members = Desks.ConvertAll(desk => desk.Member);
+        Desks.ForEach(desk => desk.Dispose());
+        Desks.Clear();
+        gateway.RestoreFromBackupAsync().GetAwaiter().GetResult();
+        Desks.AddRange(members.Select(member => new Desk(gateway, member)));
+    }
+
     public void Dispose() => Desks.ForEach(desk => desk.Dispose());
 }

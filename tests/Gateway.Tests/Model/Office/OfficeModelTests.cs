@@ -2,7 +2,8 @@ namespace Gateway.Tests.Model.Office;
 
 /// <summary>
 /// A year of an office: accounts, shares and lists change, and files are imported, moved and restored. After each step, SMB, NFS, the API and
-/// <c>permission explain</c> must agree with what the administrator meant. <c>MODEL_SEEDS</c> chooses other seeds.
+/// <c>permission explain</c> must agree with what the administrator meant, also after a restore from the backup at the end.
+/// <c>MODEL_SEEDS</c> chooses other seeds.
 /// </summary>
 /// <inheritdoc cref="ModelTests" path="/remarks"/>
 public sealed class OfficeModelTests
@@ -48,5 +49,8 @@ public sealed class OfficeModelTests
         users.Begin();
         List<Func<List<Item>>> first = [admin.Hire, admin.Hire, admin.Hire, admin.AddShare, admin.AddShare];
         foreach (var step in first.Concat(Enumerable.Range(0, Steps).Select(_ => office.Random.Pick(steps)!))) check.Run(step());
+
+        office.RestoreFromBackup();
+        foreach (var some in office.Plan.Present.Chunk(AccessCheck.ItemsMax)) check.Run(some);
     }
 }
