@@ -58,6 +58,10 @@ groups:
         for: 1m
         annotations:
           summary: "{{ or $labels.instance `etcd` }} has no leader: volumes are served, but cannot fail over"
+      - alert: BackupLate
+        expr: max by (backup, volume) (nasgate_backup_late) == 1
+        annotations:
+          summary: "the backup {{ $labels.backup }} of {{ $labels.volume }} is late"
       # Only for processes that have a certificate.
       - alert: CertificateEnds
         expr: min by (job, instance) (nasgate_certificate_expires_seconds) < 14 * 86400

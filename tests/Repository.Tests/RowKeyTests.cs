@@ -51,9 +51,11 @@ public sealed partial class RowKeyTests
         Assert.That(missing, Is.Empty);
     }
 
+    /// <summary>The catalog of a backup is in rows of its own.</summary>
     [Test]
-    public void OnlyItsTableHasKeyLettersOfTheStore() =>
-        Assert.That(SourceTree.CSharp.Where(file => file.IsUnder("replication") && KeyLiteral().IsMatch(file.Text)), Is.EqualTo([StoreTable]));
+    public void OnlyItsTableHasKeyLettersOfTheStore() => Assert.That(
+        SourceTree.CSharp.Where(file => file.IsUnder("replication") && KeyLiteral().IsMatch(file.Text)).Select(file => file.Name),
+        Is.EquivalentTo([StoreTable.Name, "replication/Backups/CatalogRows.cs"]));
 
     [GeneratedRegex(@"(\w+) => \[Prefix, \(byte\)'(.)'\];")]
     private static partial Regex StoreKey();
