@@ -9,11 +9,15 @@ namespace Gateway.Replication.Backups;
 /// The slices that the volume has and the chain lacks. It follows the journal that is sent, so a minute costs in proportion to its changes.
 /// Slices of checkpoints are not in it: a chain needs only its base.
 /// </summary>
-internal sealed class Backlog(IBackupSource source, Catalog catalog)
+internal sealed class Backlog(IBackupSource source, Catalog catalog, BackupRules rules)
 {
     private const int PageSlices = 4096;
 
+    private readonly BacklogRanges _ranges = new(catalog);
     private List<ulong> _checkpoints = [];
+
+    /// <summary>Only for a wrong rule.</summary>
+    private SliceId _highest, _highestAtGoal;
 
     /// <summary>The bytes of all slices that the journal has added.</summary>
     public long AddedBytes { get; private set; }
@@ -37,11 +41,20 @@ internal sealed class Backlog(IBackupSource source, Catalog catalog)
         while (page.Count == PageSlices);
     }
 
-    /// <summary>Begins again with what the volume has now. The journal must follow.</summary>
+    /// <summary>Begins again with what the volume has now. The journal must follow. Rows that are right are not written again.</summary>
     public void Rescan(CancellationToken cancellation)
     {
-        catalog.Clear(CatalogRows.WantedKind);
-        foreach (var slice in ScanVolume(cancellation)) Want(slice);
+        catalog.Apply();
+        using var known = catalog.Wanted.GetEnumerator();
+        var hasKnown = known.MoveNext();
+        foreach (var slice in ScanUnplaced(cancellation))
+        {
+            for (; hasKnown && known.Current.Slice.Id < slice.Slice.Id; hasKnown = known.MoveNext()) Remove(known.Current.Slice.Id);
+            if (!hasKnown || known.Current != slice) Put(slice);
+            if (hasKnown && known.Current.Slice.Id == slice.Slice.Id) hasKnown = known.MoveNext();
+        }
+
+        for (; hasKnown; hasKnown = known.MoveNext()) Remove(known.Current.Slice.Id);
         catalog.Apply();
         _checkpoints = [];
     }
@@ -53,53 +66,59 @@ internal sealed class Backlog(IBackupSource source, Catalog catalog)
         {
             if (rows.Change == RowChange.OldValue || !SystemRows.TryReadLiveSliceKey(rows.Key, out var id)) continue;
             Changes++;
-            if (WantedSlice.Read(rows.Key, rows.Value) is not { } slice) catalog.Changes.Delete(CatalogRows.WantedKind, id);
+            if (WantedSlice.Read(rows.Key, rows.Value) is not { } slice) Remove(id);
             else if (Want(slice) && slice.Death == 0) AddedBytes += slice.Slice.Length;
         }
-
-        catalog.ApplyIfFull();
     }
 
     /// <summary>To be called when the journal was followed to the goal.</summary>
     public void Reach(Goal goal)
     {
         foreach (var slice in goal.Checkpoints.ExceptBy(_checkpoints, one => one.Position.Index).SelectMany(one => one.AllSlices))
-        {
-            catalog.Changes.Delete(CatalogRows.WantedKind, slice.Id);
-            catalog.ApplyIfFull();
-        }
-
+            Remove(slice.Id);
         catalog.Apply();
+        _highestAtGoal = _highest;
         _checkpoints = goal.Checkpoints.ConvertAll(one => one.Position.Index);
     }
 
-    public PointContent Count(Goal goal, IEnumerable<SliceRef> missingBase)
-    {
-        var (missing, later, lost, historyFrom) = (0L, 0L, 0L, 0u);
-        foreach (var wanted in catalog.Wanted)
-        {
-            if (goal.Requires(wanted)) missing += wanted.Slice.Length;
-            else if (wanted.State == WantedState.Lost) lost += wanted.Slice.Length;
-            else later += wanted.Slice.Length;
-            if (wanted.State != WantedState.Packed) historyFrom = Math.Max(historyFrom, wanted.Death);
-        }
+    public PointContent Count(Goal goal, IEnumerable<SliceRef> missingBase) =>
+        _ranges.Count(goal) with { MissingBaseBytes = missingBase.Sum(slice => (long)slice.Length) };
 
-        return new PointContent
-        {
-            MissingBaseBytes = missingBase.Sum(slice => (long)slice.Length),
-            MissingBytes = missing,
-            LaterBytes = later,
-            LostBytes = lost,
-            HistoryFrom = historyFrom,
-        };
+    /// <inheritdoc cref="BacklogRanges.Read(Goal, bool)"/>
+    public IEnumerable<WantedSlice> Read(Goal goal, bool areRequired) => _ranges.Read(goal, areRequired);
+
+    public void Put(WantedSlice slice)
+    {
+        _ranges.NoteChange(slice.Slice.Id);
+        catalog.Put(slice);
+        catalog.ApplyIfFull();
+    }
+
+    public void Remove(SliceId slice)
+    {
+        _ranges.NoteChange(slice);
+        catalog.DeleteWanted(slice);
+        catalog.ApplyIfFull();
     }
 
     private bool Want(WantedSlice slice)
     {
-        if (catalog.Find(slice.Slice) is not null) return false;
-        catalog.Changes.Put(slice);
-        catalog.ApplyIfFull();
+        if (catalog.Find(slice.Slice) is not null || !rules.LooksUpLowerIds && slice.Slice.Id < _highestAtGoal) return false;
+        if (slice.Slice.Id > _highest) _highest = slice.Slice.Id;
+        Put(slice);
         return true;
+    }
+
+    // Both lists are in the order of the ids.
+    private IEnumerable<WantedSlice> ScanUnplaced(CancellationToken cancellation)
+    {
+        using var placed = catalog.Placed.GetEnumerator();
+        var hasPlaced = placed.MoveNext();
+        foreach (var live in ScanVolume(cancellation))
+        {
+            while (hasPlaced && placed.Current.Slice.Id < live.Slice.Id) hasPlaced = placed.MoveNext();
+            if (!hasPlaced || !catalog.IsSame(placed.Current.Slice, live.Slice)) yield return live;
+        }
     }
 
     // Replaces a page by the next one.

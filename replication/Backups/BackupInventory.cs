@@ -30,8 +30,7 @@ public sealed class BackupInventory
         var (found, garbage, bytes) = (new ObjectSizes(), new List<StoredObject>(), 0L);
         await foreach (var (id, stored) in ListAsync(cancellation))
         {
-            // What is above the point belongs to its writer's next points, or to a higher writer.
-            if (needed.Contains(id) || id <= unknownUpTo || id > Point.Id && (id.Writer == Point.Id.Writer || _rules.SparesHigherWriters))
+            if (needed.Contains(id) || id <= unknownUpTo || IsOfWriters(id))
             {
                 found[id] = (int)Math.Clamp(stored.Bytes, 1, int.MaxValue);
                 bytes += stored.Bytes;
@@ -74,6 +73,11 @@ public sealed class BackupInventory
     }
 
     private static long WeightOf(ObjectSize stored) => Math.Max(stored.Bytes, 2L * Pack.BytesMax / RequestsMax);
+
+    // What is above the point belongs to its writer's next points, or to a higher writer. Point 0 stops lower writers also if the other
+    // points of this one get lost.
+    private bool IsOfWriters(ObjectId id) =>
+        id.Writer == Point.Id.Writer ? id > Point.Id || id.Number == 0 : id > Point.Id && _rules.SparesHigherWriters;
 
     private IAsyncEnumerable<(ObjectId Id, StoredObject Stored)> ListAsync(CancellationToken cancellation) =>
         _backup.ListPointsAsync(null, cancellation).Concat(_backup.ListPacksAsync(cancellation));

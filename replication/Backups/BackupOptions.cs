@@ -52,5 +52,7 @@ internal sealed record BackupRules
 
     public bool NeedsWholeSuccessor { get; init; } = true;
 
+    public bool LooksUpLowerIds { get; init; } = true;
+
     public bool ForgetsUnnamedPacks { get; init; } = true;
 }

@@ -48,9 +48,9 @@ public sealed class BackupWriter : IDisposable
         _catalog = new Catalog(cache) { ComparesChecksums = options.Rules.ComparesChecksums };
         _packs = new PackWriter(backup, id, options);
         _catalogFrames = new CatalogWriter(_packs);
-        _backlog = new Backlog(source, _catalog);
+        _backlog = new Backlog(source, _catalog, options.Rules);
         _journal = new JournalSender(source, _packs, _backlog, options.Rules);
-        _slices = new SliceSender(source, _packs, _catalog, _catalogFrames);
+        _slices = new SliceSender(source, _packs, _catalog, _backlog, _catalogFrames);
         _changes = new ChangeWatch(source);
         _points = new PointLog(backup, id, _catalog, _packs, options, time);
     }
@@ -71,7 +71,7 @@ public sealed class BackupWriter : IDisposable
     {
         _base = await _points.StartAsync(cancellation) is { } manifest ? new ChainBase(manifest) : null;
         _needsScan = Tip?.Content is { } content && content.UnsentBytes() + content.LostBytes > 0;
-        _catalog.Clear(CatalogRows.WantedKind);
+        if (!_needsScan) _catalog.Clear(CatalogRows.WantedKind);
         CompleteAt = Tip?.Kept.Concat(_points.IsTipDamaged ? [] : [Tip.Chain]).Select(chain => chain.WholeTo)
             .LastOrDefault(to => to is not null);
     }
@@ -192,16 +192,16 @@ public sealed class BackupWriter : IDisposable
     private async Task<SendOutcome> SendSlicesAsync(Goal goal, ISliceHold hold, Func<bool> hasTime, CancellationToken cancellation)
     {
         var (narrowedAt, worst, sent) = (-1L, SendOutcome.Sent, _slices.SentBytes);
-        IEnumerable<WantedSlice>[] parts =
+        Func<IEnumerable<WantedSlice>>[] parts =
         [
-            _base!.FindMissing(_catalog).Select(slice => new WantedSlice(slice, 0)),
-            _catalog.Wanted.Where(goal.Requires),
-            _catalog.Wanted.Where(wanted => wanted.State != WantedState.Lost && !goal.Requires(wanted)),
+            () => _base!.FindMissing(_catalog).Select(slice => new WantedSlice(slice, 0)),
+            () => _backlog.Read(goal, areRequired: true),
+            () => _backlog.Read(goal, areRequired: false),
         ];
         Narrow();
         foreach (var (at, part) in parts.Index())
         {
-            var outcome = await _slices.SendAsync(part, hold, () => Narrow() && hasTime(), cancellation);
+            var outcome = await _slices.SendAsync(part(), hold, () => Narrow() && hasTime(), cancellation);
             if (at == 0 && outcome != SendOutcome.Sent) return outcome;
             worst = outcome > worst ? outcome : worst;
             if (worst == SendOutcome.Gone || !hasTime() && _slices.SentBytes != sent) break;

@@ -13,20 +13,21 @@ internal sealed class Catalog(IRowStore rows)
     public const int BatchBytes = 256 << 10;
     private const int PageRows = 4096;
 
+    private readonly RowBatchWriter _changes = new();
+    private Drift _drift;
+
     public delegate T RowReader<out T>(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
-    /// <summary>The changes that are not applied yet.</summary>
-    public RowBatchWriter Changes { get; } = new();
+    /// <summary>How far the changes that are not applied yet lead away from the last point.</summary>
+    private enum Drift
+    {
+        None,
+        NewSlices,
+        Other,
+    }
 
     /// <summary>The point whose catalog this is; null if it has been changed since.</summary>
-    public ObjectId? Point
-    {
-        get
-        {
-            using var view = rows.OpenSnapshot();
-            return view.TryGet(CatalogRows.PointKey, out var value) ? ObjectId.Read(value) : null;
-        }
-    }
+    public ObjectId? Point => FindPoint(CatalogRows.PointKey);
 
     /// <summary>Changes may be applied during these enumerations. They hold no snapshot between two pages.</summary>
     public IEnumerable<ObjectSize> Objects => Read(CatalogRows.ObjectKind, CatalogRows.ReadObject);
@@ -42,9 +43,14 @@ internal sealed class Catalog(IRowStore rows)
 
     /// <summary>Null if it has no such slice. After a forced recovery, one with the same id may have other content.</summary>
     public FramePlace? Find(SliceRef slice) =>
-        Find(CatalogRows.PlacedKind, slice.Id, CatalogRows.ReadPlaced) is { } placed && (placed.Slice == slice || !ComparesChecksums)
-            ? placed.Place
-            : null;
+        Find(CatalogRows.PlacedKind, slice.Id, CatalogRows.ReadPlaced) is { } placed && IsSame(placed.Slice, slice) ? placed.Place : null;
+
+    public bool IsSame(SliceRef left, SliceRef right) => ComparesChecksums ? left == right : left.Id == right.Id;
+
+    /// <inheritdoc cref="Objects"/>
+    public IEnumerable<WantedSlice> ReadWanted(SliceId from, SliceId before) => Read(
+        CatalogRows.KeyOf(CatalogRows.WantedKind, from, new byte[CatalogRows.SliceKeyBytes]).ToArray(),
+        CatalogRows.KeyOf(CatalogRows.WantedKind, before, new byte[CatalogRows.SliceKeyBytes]).ToArray(), CatalogRows.ReadWanted);
 
     public WantedSlice? FindWanted(SliceId slice) => Find(CatalogRows.WantedKind, slice, CatalogRows.ReadWanted);
 
@@ -63,40 +69,78 @@ internal sealed class Catalog(IRowStore rows)
         return sizes;
     }
 
-    public void ApplyIfFull()
+    public void Put(PlacedSlice placed)
     {
-        if (Changes.Bytes >= BatchBytes) Apply();
+        if (_drift != Drift.Other)
+            _drift = Find(CatalogRows.PlacedKind, placed.Slice.Id, CatalogRows.ReadPlaced) is null ? Drift.NewSlices : Drift.Other;
+        _changes.Put(placed);
     }
 
-    /// <summary>From now on the rows are not those of a point. A later writer must not take a pack from them that no point names.</summary>
+    public void Put(WantedSlice wanted) => _changes.Put(wanted);
+
+    public void DeleteWanted(SliceId slice) => _changes.Delete(CatalogRows.WantedKind, slice);
+
+    public void DeletePlaced(SliceId slice)
+    {
+        _drift = Drift.Other;
+        _changes.Delete(CatalogRows.PlacedKind, slice);
+    }
+
+    public void Delete(ObjectId id)
+    {
+        _drift = Drift.Other;
+        _changes.Delete(CatalogRows.KeyOf(id, stackalloc byte[CatalogRows.ObjectKeyBytes]));
+    }
+
+    public void ApplyIfFull()
+    {
+        if (_changes.Bytes >= BatchBytes) Apply();
+    }
+
+    /// <summary>The rows may then not be those of a point. A later writer must not take a pack from them that no point names.</summary>
     public void Apply()
     {
-        if (Changes.Changes == 0) return;
-        Changes.Delete(CatalogRows.PointKey);
-        Publish();
+        if (_drift != Drift.None) _changes.Delete(CatalogRows.PointKey);
+        if (_drift == Drift.Other) _changes.Delete(CatalogRows.ExtendedPointKey);
+        if (_changes.Changes > 0) Publish();
     }
 
     public void Apply(ReadOnlySpan<byte> batch)
     {
-        Changes.Delete(CatalogRows.PointKey);
-        Publish();
+        _drift = Drift.Other;
+        Apply();
         rows.Apply(new RowBatchReader(batch), Next());
+    }
+
+    /// <summary>
+    /// Takes out the slices that were added since the last point, if nothing else has changed. Otherwise each failed request would cost a
+    /// download of the whole catalog.
+    /// </summary>
+    public void Revert(CancellationToken cancellation)
+    {
+        if (Point is not null || FindPoint(CatalogRows.ExtendedPointKey) is not { } point) return;
+        foreach (var (slice, place) in Placed)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (place.Pack > point) _changes.Delete(CatalogRows.PlacedKind, slice.Id);
+            ApplyIfFull();
+        }
+
+        Publish(point);
     }
 
     /// <summary>Adds the objects of a point that is stored. The rows are then its catalog.</summary>
     public void Reach(BackupPoint point, int pointBytes)
     {
         AddObjects(point, pointBytes);
-        Span<byte> value = stackalloc byte[ObjectId.Bytes];
-        point.Id.Write(value);
-        Changes.Put(CatalogRows.PointKey, value);
-        Publish();
+        Publish(point.Id);
     }
 
     public void AddObjects(BackupPoint point, int pointBytes)
     {
-        foreach (var pack in point.Packs) Changes.Put(pack);
-        Changes.Put(new ObjectSize(point.Id, pointBytes));
+        _drift = Drift.Other;
+        foreach (var pack in point.Packs) _changes.Put(pack);
+        _changes.Put(new ObjectSize(point.Id, pointBytes));
     }
 
     public void Clear()
@@ -108,17 +152,34 @@ internal sealed class Catalog(IRowStore rows)
     {
         foreach (var key in Read(kind, (key, _) => key.ToArray()))
         {
-            Changes.Delete(key);
+            if (kind != CatalogRows.WantedKind) _drift = Drift.Other;
+            _changes.Delete(key);
             ApplyIfFull();
         }
 
         Apply();
     }
 
+    private void Publish(ObjectId point)
+    {
+        Span<byte> value = stackalloc byte[ObjectId.Bytes];
+        point.Write(value);
+        _changes.Put(CatalogRows.PointKey, value);
+        _changes.Put(CatalogRows.ExtendedPointKey, value);
+        Publish();
+    }
+
     private void Publish()
     {
-        rows.Apply(new RowBatchReader(Changes.Written), Next());
-        Changes.Clear();
+        rows.Apply(new RowBatchReader(_changes.Written), Next());
+        _changes.Clear();
+        _drift = Drift.None;
+    }
+
+    private ObjectId? FindPoint(ReadOnlySpan<byte> key)
+    {
+        using var view = rows.OpenSnapshot();
+        return view.TryGet(key, out var value) ? ObjectId.Read(value) : null;
     }
 
     private AppliedPosition Next() => new(rows.Applied.Index + 1, 0, 0);
@@ -131,22 +192,24 @@ internal sealed class Catalog(IRowStore rows)
         return view.TryGet(key, out var value) ? read(key, value) : null;
     }
 
-    private IEnumerable<T> Read<T>(byte kind, RowReader<T> read)
+    private IEnumerable<T> Read<T>(byte kind, RowReader<T> read) => Read([kind], [(byte)(kind + 1)], read);
+
+    private IEnumerable<T> Read<T>(byte[] first, byte[] before, RowReader<T> read)
     {
         var page = new List<T>();
-        for (byte[]? from = [kind]; from is not null; page.Clear())
+        for (byte[]? from = first; from is not null; page.Clear())
         {
-            from = ReadPage(from, read, page);
+            from = ReadPage(from, before, read, page);
             foreach (var row in page) yield return row;
         }
     }
 
     // Returns the first key of the next page.
-    private byte[]? ReadPage<T>(byte[] from, RowReader<T> read, List<T> page)
+    private byte[]? ReadPage<T>(byte[] from, byte[] before, RowReader<T> read, List<T> page)
     {
         using var view = rows.OpenSnapshot();
         using var cursor = view.OpenCursor();
-        for (var more = cursor.Seek(from); more && cursor.Key[0] == from[0]; more = cursor.MoveNext())
+        for (var more = cursor.Seek(from); more && cursor.Key.SequenceCompareTo(before) < 0; more = cursor.MoveNext())
         {
             if (page.Count == PageRows) return cursor.Key.ToArray();
             page.Add(read(cursor.Key, cursor.Value));

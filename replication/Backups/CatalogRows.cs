@@ -10,7 +10,8 @@ namespace Gateway.Replication.Backups;
 /// <code>
 /// 'o' object (28)   size (4)                                          a pack or point of the chain
 /// 's' slice (16)    length (4) | CRC-32C (4) | pack (28) | offset (4) | length of the frame (4)
-/// 't'               point (28)                                        the rows are exactly those of this point
+/// 't'               point (28)                                        the first two kinds are those of this point
+/// 'u'               point (28)                                        the same, but for new slices in later packs
 /// 'w' slice (16)    length (4) | CRC-32C (4) | death (4) | state (1)  a slice that is to be sent
 /// </code>
 /// </summary>
@@ -26,6 +27,8 @@ internal static class CatalogRows
     private const int WantedBytes = 13;
 
     public static ReadOnlySpan<byte> PointKey => "t"u8;
+
+    public static ReadOnlySpan<byte> ExtendedPointKey => "u"u8;
 
     public static Span<byte> KeyOf(byte kind, SliceId slice, Span<byte> key)
     {

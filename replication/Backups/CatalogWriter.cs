@@ -3,7 +3,8 @@ using Gateway.Replication.Rows;
 namespace Gateway.Replication.Backups;
 
 /// <summary>Writes rows of a catalog as frames.</summary>
-internal sealed class CatalogWriter(PackWriter packs)
+/// <param name="frameBytes">A frame ends with the row that reaches this size.</param>
+internal sealed class CatalogWriter(PackWriter packs, int frameBytes = Catalog.BatchBytes)
 {
     private readonly RowBatchWriter _batch = new();
     private List<FramePlace> _frames = [];
@@ -11,13 +12,13 @@ internal sealed class CatalogWriter(PackWriter packs)
     public ValueTask AddAsync(ObjectSize stored, CancellationToken cancellation)
     {
         _batch.Put(stored);
-        return _batch.Bytes < Catalog.BatchBytes ? default : CutAsync(cancellation);
+        return _batch.Bytes < frameBytes ? default : CutAsync(cancellation);
     }
 
     public ValueTask AddAsync(PlacedSlice placed, CancellationToken cancellation)
     {
         _batch.Put(placed);
-        return _batch.Bytes < Catalog.BatchBytes ? default : CutAsync(cancellation);
+        return _batch.Bytes < frameBytes ? default : CutAsync(cancellation);
     }
 
     /// <summary>Returns the frames since the last call.</summary>

@@ -8,6 +8,8 @@ namespace Gateway.Replication.Backups;
 /// <summary>The checkpoint with which a chain begins.</summary>
 internal sealed class ChainBase(Checkpoint manifest)
 {
+    private List<SliceRef>? _missing;
+
     public Checkpoint Manifest => manifest;
 
     public Dictionary<SliceId, SliceRef> Slices { get; } = manifest.AllSlices.DistinctBy(slice => slice.Id).ToDictionary(slice => slice.Id);
@@ -22,7 +24,9 @@ internal sealed class ChainBase(Checkpoint manifest)
             : throw new BackupException(BackupFault.Unreachable, "the volume cannot write a checkpoint now: its nodes are full or away");
     }
 
-    public List<SliceRef> FindMissing(Catalog catalog) => [.. Slices.Values.Where(slice => catalog.Find(slice) is null)];
+    /// <param name="catalog">That of this chain, which only grows.</param>
+    public IReadOnlyList<SliceRef> FindMissing(Catalog catalog) =>
+        _missing = (_missing ?? [.. Slices.Values]).FindAll(slice => catalog.Find(slice) is null);
 
     private static Checkpoint? FindNewest(IBackupSource source)
     {

@@ -5,9 +5,12 @@ namespace Gateway.Replication.Backups;
 /// <summary>The list of a chain's objects. With it, the daily cleaning need not read the points of all kept chains.</summary>
 internal static class ChainSummary
 {
+    /// <summary>Large, because each point lists these frames of all kept chains, and a start reads up to 2,000 points.</summary>
+    private const int FrameBytes = 4 << 20;
+
     public static async Task<List<FramePlace>> WriteAsync(IEnumerable<ObjectSize> objects, PackWriter packs, CancellationToken cancellation)
     {
-        var frames = new CatalogWriter(packs);
+        var frames = new CatalogWriter(packs, FrameBytes);
         foreach (var stored in objects) await frames.AddAsync(stored, cancellation);
         return await frames.FinishAsync(cancellation);
     }

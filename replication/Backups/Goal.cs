@@ -8,8 +8,10 @@ namespace Gateway.Replication.Backups;
 /// <param name="Time">Everything that was acknowledged before is in it.</param>
 /// <param name="WindowSeconds">Null without a history.</param>
 internal sealed record Goal(
-    AppliedPosition Position, RowSum Rows, DateTimeOffset Time, SnapshotTable Snapshots, uint? WindowSeconds, List<Checkpoint> Checkpoints)
+    AppliedPosition Position, RowSum Rows, DateTimeOffset Time, List<Snapshot> Snapshots, uint? WindowSeconds, List<Checkpoint> Checkpoints)
 {
+    private readonly SnapshotTable _table = new(Snapshots);
+
     public static async Task<Goal> ReadAsync(IBackupSource source, TimeProvider time, CancellationToken cancellation)
     {
         var goal = Read(source, time.GetUtcNow());
@@ -20,13 +22,13 @@ internal sealed record Goal(
 
     /// <summary>True if the present or a snapshot needs the slice, and the backup lacks it.</summary>
     public bool Requires(WantedSlice wanted) =>
-        wanted.State == WantedState.Missing && (wanted.Death == 0 || Snapshots.Need(wanted.Slice.Id, wanted.Death));
+        wanted.State == WantedState.Missing && (wanted.Death == 0 || _table.Need(wanted.Slice.Id, wanted.Death));
 
     private static Goal Read(IBackupSource source, DateTimeOffset now)
     {
         using var rows = source.OpenSnapshot();
         return new Goal(
-            rows.Position, new RowSum(rows.Count, rows.SetHash), now, SnapshotTable.Read(rows), HistoryRow.Find(rows)?.WindowSeconds,
+            rows.Position, new RowSum(rows.Count, rows.SetHash), now, Snapshot.ReadAll(rows), HistoryRow.Find(rows)?.WindowSeconds,
             Checkpoint.ReadAll(rows));
     }
 }

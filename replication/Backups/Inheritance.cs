@@ -21,7 +21,7 @@ internal sealed class Inheritance(Catalog catalog, Backlog backlog, BackupOption
         DropUnneeded(baseSlices, cancellation);
         foreach (var (id, _) in catalog.Objects.Where(stored => !_used.Contains(stored.Id)))
         {
-            catalog.Changes.Delete(CatalogRows.KeyOf(id, new byte[CatalogRows.ObjectKeyBytes]));
+            catalog.Delete(id);
             catalog.ApplyIfFull();
         }
 
@@ -30,9 +30,7 @@ internal sealed class Inheritance(Catalog catalog, Backlog backlog, BackupOption
         var mergesTiny = _used.All.Count(pack => IsTiny(pack.Id)) >= TinyPacksMin;
         foreach (var (slice, place) in catalog.Placed)
         {
-            if (!IsWasteful(place.Pack) && !(mergesTiny && IsTiny(place.Pack))) continue;
-            catalog.Changes.Put(new WantedSlice(slice, 0, WantedState.Packed));
-            catalog.ApplyIfFull();
+            if (IsWasteful(place.Pack) || mergesTiny && IsTiny(place.Pack)) backlog.Put(new WantedSlice(slice, 0, WantedState.Packed));
         }
 
         catalog.Apply();
@@ -51,10 +49,10 @@ internal sealed class Inheritance(Catalog catalog, Backlog backlog, BackupOption
         {
             while (hasLive && live.Current.Slice.Id < slice.Id) hasLive = live.MoveNext();
             var needed = hasLive && live.Current.Slice.Id == slice.Id ? live.Current.Slice : baseSlices.GetValueOrDefault(slice.Id);
-            if (_sizes.Contains(place.Pack) && (needed == slice || !catalog.ComparesChecksums && needed.Id == slice.Id))
+            if (_sizes.Contains(place.Pack) && catalog.IsSame(needed, slice))
                 _used[place.Pack] += place.Length;
             else
-                catalog.Changes.Delete(CatalogRows.PlacedKind, slice.Id);
+                catalog.DeletePlaced(slice.Id);
             catalog.ApplyIfFull();
         }
     }

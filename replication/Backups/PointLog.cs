@@ -40,8 +40,10 @@ internal sealed class PointLog(
         }
 
         var chain = await StoredChain.ReadAsync(backup, stored, listed, cancellation);
+        catalog.Revert(cancellation);
         IsTipDamaged = await chain.LoadCatalogAsync(catalog, cancellation) is not null || chain.Base is null;
         (Tip, Upkeep, _kept) = (tip, tip.Upkeep, [.. tip.Kept]);
+        _startedAt = time.GetTimestamp();
         _startAge = tip.Age + (long)Math.Clamp((time.GetUtcNow() - tip.WrittenAt).TotalSeconds, 0, options.ClockStepMax.TotalSeconds);
         return IsTipDamaged ? null : chain.Base;
     }

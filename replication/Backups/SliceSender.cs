@@ -6,7 +6,7 @@ using Gateway.Replication.Store;
 namespace Gateway.Replication.Backups;
 
 /// <summary>Reads slices from the nodes, several at once, and puts them into packs and the catalog.</summary>
-internal sealed class SliceSender(IBackupSource source, PackWriter packs, Catalog catalog, CatalogWriter frames)
+internal sealed class SliceSender(IBackupSource source, PackWriter packs, Catalog catalog, Backlog backlog, CatalogWriter frames)
 {
     private const int AheadBytes = 16 << 20;
 
@@ -30,7 +30,6 @@ internal sealed class SliceSender(IBackupSource source, PackWriter packs, Catalo
             ArrayPool<byte>.Shared.Return(buffer);
             if (outcome == StoreOutcome.Ok) hold.Release(wanted.Slice.Id);
             else result = (SendOutcome)Math.Max((int)result, (int)NoteUnread(wanted, outcome));
-            catalog.ApplyIfFull();
             if (result == SendOutcome.Gone || !goesOn()) break;
         }
 
@@ -55,8 +54,8 @@ internal sealed class SliceSender(IBackupSource source, PackWriter packs, Catalo
         var slice = wanted.Slice;
         if (wanted.State == WantedState.Packed) Repacked++;
         var placed = new PlacedSlice(slice, await packs.AddAsync(buffer.AsMemory(0, slice.Length), cancellation));
-        catalog.Changes.Put(placed);
-        catalog.Changes.Delete(CatalogRows.WantedKind, slice.Id);
+        catalog.Put(placed);
+        backlog.Remove(slice.Id);
         await frames.AddAsync(placed, cancellation);
         SentBytes += slice.Length;
     }
@@ -66,8 +65,8 @@ internal sealed class SliceSender(IBackupSource source, PackWriter packs, Catalo
         using var rows = source.OpenSnapshot();
         var isLive = SystemRows.TryFindLiveSlice(rows, wanted.Slice.Id, out _);
         if (isLive && outcome != StoreOutcome.Damaged) return SendOutcome.Unavailable;
-        if (wanted.State == WantedState.Packed) catalog.Changes.Delete(CatalogRows.WantedKind, wanted.Slice.Id);
-        else if (isLive) catalog.Changes.Put(wanted with { State = WantedState.Lost });
+        if (wanted.State == WantedState.Packed) backlog.Remove(wanted.Slice.Id);
+        else if (isLive) backlog.Put(wanted with { State = WantedState.Lost });
         else return SendOutcome.Gone;
         return SendOutcome.Lost;
     }

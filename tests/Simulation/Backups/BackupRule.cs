@@ -7,7 +7,8 @@ public enum BackupRule
     PointBeforePacks,
     DeletesBeforePoint,
     ListsBeforeClaim,
-    NoListAfterPoint,
+    ReportsWithoutListing,
+    DeletesWithoutListing,
     DeletesOfHigherWriters,
     AdoptsUnnamedPacks,
     ContinuesByIndex,
@@ -16,6 +17,8 @@ public enum BackupRule
     ExpiresByOwnAge,
     ExpiresAfterPartialSuccessor,
     UnlimitedClockStep,
+    LocksNotRenewed,
+    LowerIdsAreSent,
     WholeBeforeCheckpointEntry,
     UnreachableIsDamage,
 }

@@ -70,12 +70,14 @@ internal sealed class BackupSite(BackupWorld world, SimulatedVolume volume, uint
             writer.NoteDamage(_damaged);
             _damaged.Clear();
             var isDue = _upkeep.IsCompleted && world.Clock.Elapsed >= _upkeepDue;
+            link.IsTakingInventory = true;
             if (isDue && await writer.TakeInventoryAsync(default) is { } inventory)
             {
                 _upkeepDue = world.Clock.Elapsed + UpkeepEvery;
                 _upkeep = JudgeAsync(() => CleanAsync(inventory));
             }
 
+            link.IsTakingInventory = false;
             var before = writer.Tip;
             var hasMore = await writer.StepAsync(isDue ? StepMode.Daily : world.Random.Next(20) == 0 ? StepMode.Latest : StepMode.Usual, default);
             if (!ReferenceEquals(writer.Tip, before)) world.Promises.Report(writer.Tip);
@@ -86,7 +88,7 @@ internal sealed class BackupSite(BackupWorld world, SimulatedVolume volume, uint
     private async Task CleanAsync(BackupInventory inventory)
     {
         await world.Clock.DelayAsync(UpkeepEvery * Math.Pow(world.Random.NextDouble(), 3));
-        _damaged.AddRange((await inventory.CleanAsync(renewsLocks: false, default)).Damaged);
+        _damaged.AddRange((await inventory.CleanAsync(renewsLocks: world.LockFor is not null, default)).Damaged);
         _damaged.AddRange((await inventory.ReadAsync(4, world.Random.Next(), default)).Damaged);
     }
 }

@@ -14,6 +14,7 @@ internal sealed class BackupWorld
     private static readonly BackupLabel Label = new("files", [1, 2, 3]);
 
     private readonly Dictionary<string, byte[]> _written = [];
+    private readonly Dictionary<string, TimeSpan> _lockedUntil = [];
     private uint _starts;
 
     public BackupWorld(int seed, BackupOptions options, BackupRule rule = BackupRule.Correct)
@@ -57,6 +58,9 @@ internal sealed class BackupWorld
     /// <summary>Points have room beyond it, as in a directory.</summary>
     public long PackBytesMax { get; set; } = long.MaxValue;
 
+    /// <summary>An object cannot be deleted for so long after it was stored or its lock was renewed; null without locks.</summary>
+    public TimeSpan? LockFor { get; set; }
+
     public int Requests { get; set; }
 
     public int PackReads { get; set; }
@@ -81,6 +85,7 @@ internal sealed class BackupWorld
                 ComparesChecksums = Rule != BackupRule.CatalogWithoutChecksums,
                 ExpiresBySuccessor = Rule != BackupRule.ExpiresByOwnAge,
                 NeedsWholeSuccessor = Rule != BackupRule.ExpiresAfterPartialSuccessor,
+                LooksUpLowerIds = Rule != BackupRule.LowerIdsAreSent,
                 ForgetsUnnamedPacks = Rule != BackupRule.AdoptsUnnamedPacks,
             },
         };
@@ -92,6 +97,7 @@ internal sealed class BackupWorld
     {
         if (!_written.TryAdd(name, content) && !_written[name].AsSpan().SequenceEqual(content)) Promises.Fail($"a name has two contents: {name}");
         Bucket.Objects[name] = content;
+        Lock(name);
         if (SimulatedBucket.IsPack(name) || content.Length == 0) return;
         var id = ObjectId.Parse(name.Split('/', 3)[2])!.Value;
         var point = Completed.Result(Reader.ReadPointAsync(id, default)).Point!;
@@ -102,7 +108,12 @@ internal sealed class BackupWorld
     public void Delete(IReadOnlyList<StoredObject> objects)
     {
         Trace?.WriteLine($"{Clock.Elapsed} delete {string.Join(' ', objects.Select(stored => stored.Name))}");
-        Promises.NoteDeleted([.. objects.Select(stored => stored.Name).Where(Bucket.Objects.Remove)]);
+        Promises.NoteDeleted([.. objects.Select(stored => stored.Name).Where(name => _lockedUntil.GetValueOrDefault(name) <= Clock.Elapsed && Bucket.Objects.Remove(name))]);
+    }
+
+    public void Lock(string name)
+    {
+        if (LockFor is { } time) _lockedUntil[name] = Clock.Elapsed + time;
     }
 
     public void JumpClock(TimeSpan step)

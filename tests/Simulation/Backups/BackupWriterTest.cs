@@ -31,6 +31,29 @@ public sealed class BackupWriterTest
     });
 
     [Test]
+    public void An_idle_volume_makes_the_same_few_requests_each_day() => Run(Small, 20, async (world, volume, backup) =>
+    {
+        await backup.SendAllAsync();
+        for (var day = 0; day < 10; day++)
+        {
+            // Two points with their listings, a pack with the store's own work, and the listings of points and packs.
+            var before = world.Requests;
+            await (await backup.Writer.TakeInventoryAsync(default))!.CleanAsync(renewsLocks: false, default);
+            await backup.SendAllAsync(StepMode.Daily);
+            var daily = world.Requests;
+            Assert.That(daily - before, Is.AtMost(7));
+            for (var hour = 0; hour < 24; hour++)
+            {
+                volume.Scrub();
+                await world.Clock.DelayAsync(Day / 24);
+                await backup.StepAsync();
+            }
+
+            Assert.That(world.Requests, Is.EqualTo(daily));
+        }
+    });
+
+    [Test]
     public void A_minute_with_a_change_takes_a_pack_a_point_and_a_listing() => Run(Small, 20, async (world, volume, backup) =>
     {
         await backup.SendAllAsync();
@@ -52,6 +75,32 @@ public sealed class BackupWriterTest
         Assert.That(next.Writer.SentBytes, Is.LessThan(2 * FileBytes));
         Assert.That(await FaultOfAsync(backup.CheckAsync), Is.EqualTo(BackupFault.Superseded));
         Assert.That(await FaultOfAsync(backup.StartAsync), Is.EqualTo(BackupFault.Superseded));
+    });
+
+    [Test]
+    public void A_replaced_writer_stops_also_if_the_points_of_its_successor_are_lost() => Run(Small, 5, async (world, volume, backup) =>
+    {
+        await backup.SendAllAsync();
+        using var next = new SteppedBackup(world, volume.Copy(1, lostEntries: 0), turn: 2);
+        await next.StartAsync();
+        await next.CheckAsync();
+        world.Bucket.Damage(world.Reader.NameOfPoint(next.Tip.Id), removes: true);
+        volume.Write(0, FileBytes);
+        Assert.That(await FaultOfAsync(() => backup.StepAsync()), Is.EqualTo(BackupFault.Superseded));
+    });
+
+    [Test]
+    public void A_copy_of_the_objects_is_continued_without_sending_them_again() => Run(Small, 50, async (world, volume, backup) =>
+    {
+        await backup.SendAllAsync();
+        var other = new BackupWorld(1, Small);
+        foreach (var (name, content) in world.Bucket.Objects) other.Bucket.Objects[name] = content;
+        foreach (var (slice, content) in world.Facts.Content) other.Facts.Content[slice] = content;
+        foreach (var (position, sum) in world.Facts.Rows) other.Facts.Rows[position] = sum;
+        using var next = new SteppedBackup(other, volume, turn: 2);
+        other.Clock.Run(next.StartAsync);
+        other.Clock.Run(() => next.SendAllAsync());
+        Assert.That((next.Tip.Previous, next.Writer.SentBytes, other.Promises.Reported, other.Promises.Violation), Is.EqualTo(((ObjectId?)backup.Tip.Id, 0L, 1, (string?)null)));
     });
 
     [Test]
@@ -115,6 +164,39 @@ public sealed class BackupWriterTest
         Assert.That(starts, Is.GreaterThan(1));
         Assert.That(positions, Has.Count.GreaterThan(starts + 1));
         Assert.That(sent + backup.Writer.SentBytes, Is.LessThan(240 * FileBytes));
+    });
+
+    [Test]
+    public void Later_changes_wait_while_they_would_take_over_a_quarter_of_the_link() => Run(Small, 200, async (world, volume, backup) =>
+    {
+        world.BytesPerSecond = 100;
+        await backup.StepAsync();
+        for (var file = 200; file < 300; file++) volume.Write(file, FileBytes);
+        await backup.StepAsync();
+        var goal = backup.Tip.Position;
+        while (!backup.Tip.Content.IsWhole())
+        {
+            volume.Write(300, FileBytes);
+            await backup.StepAsync();
+            Assert.That(backup.Tip.Position, Is.EqualTo(goal));
+        }
+    });
+
+    /// <summary>With the history, most of the backlog is not needed for a whole point.</summary>
+    [Test]
+    public void A_minute_reads_only_a_small_part_of_a_large_backlog([Values] bool hasHistory) => Run(Small with { PackBytes = 1000 }, 5, async (world, volume, backup) =>
+    {
+        const int slices = 30_000;
+        volume.HasHistory = hasHistory;
+        for (var slice = 0; slice < slices; slice++) volume.Write(hasHistory ? 0 : slice, 1);
+        do await backup.StepAsync();
+        while (backup.Tip.Content.MissingBaseBytes > 0);
+        world.BytesPerSecond = 100;
+        volume.Write(0, 1);
+        var (moves, unsent) = (backup.Cache.Moves, backup.Tip.Content.UnsentBytes());
+        await backup.Writer.StepAsync(StepMode.Latest, default);
+        Assert.That(backup.Tip.Content.UnsentBytes(), Is.InRange(slices / 3, unsent - 1));
+        Assert.That(backup.Cache.Moves - moves, Is.LessThan(slices / 10));
     });
 
     /// <summary>The image is overwritten five times as fast as the link can send it.</summary>
@@ -215,7 +297,7 @@ public sealed class BackupWriterTest
         volume.Write(0, FileBytes);
         await backup.SendAllAsync();
         await backup.CheckAsync();
-        var (before, name) = (backup.Tip.Id, world.Bucket.Objects.Keys.ElementAt(which));
+        var (before, name) = (backup.Tip.Id, world.Bucket.Objects.Where(one => one.Value.Length > 0).ElementAt(which).Key);
         world.Bucket.Damage(name, removes);
         if (restarts) await backup.StartAsync();
         var sent = backup.Writer.SentBytes;
@@ -295,6 +377,59 @@ public sealed class BackupWriterTest
         await backup.CheckAsync();
         Assert.That(TimeSpan.FromSeconds(backup.Tip.Age).Days, Is.EqualTo(7));
         Assert.That(backup.Tip.Kept, Has.Count.EqualTo(1));
+    });
+
+    [Test]
+    public void A_slow_start_does_not_age_the_backup_twice() => Run(Small, 5, async (world, volume, backup) =>
+    {
+        await backup.SendAllAsync();
+        world.SlowShare = 1;
+        for (var start = 0; start < 5; start++)
+        {
+            await backup.StartAsync();
+            await backup.SendAllAsync();
+        }
+
+        Assert.That(backup.Tip.Age, Is.AtMost(world.Clock.Elapsed.TotalSeconds));
+    });
+
+    [TestCase(BackupRule.Correct, ExpectedResult = null)]
+    [TestCase(BackupRule.LocksNotRenewed, ExpectedResult = "a deletion breaks a point")]
+    public string? Somebody_who_deletes_all_that_is_not_locked_destroys_no_point(BackupRule rule)
+    {
+        var world = new BackupWorld(0, Small with { Keep = 10 * Day }, rule) { LockFor = 5 * Day };
+        using var volume = new SimulatedVolume(world.Facts, world.Random);
+        using var backup = new SteppedBackup(world, volume);
+        for (var file = 0; file < 50; file++) volume.Write(file, FileBytes);
+        world.Clock.Run(async () =>
+        {
+            await backup.StartAsync();
+            for (var day = 0; day < 30; day++)
+            {
+                volume.Write(day, FileBytes);
+                await PassDaysAsync(world, backup, 1);
+            }
+        });
+        Assert.That((world.Promises.Violation, world.Promises.Deleted > 0), Is.EqualTo(((string?)null, true)));
+        world.Delete([.. world.Bucket.List("", "")]);
+        return world.Promises.Violation?.Split(':')[0];
+    }
+
+    [Test]
+    public void A_failed_step_does_not_cost_the_cached_catalog() => Run(Small, 50, async (world, volume, backup) =>
+    {
+        await backup.SendAllAsync();
+        world.PackBytesMax = world.Bucket.PackBytes + 20 * FileBytes;
+        for (var file = 0; file < 50; file++) volume.Write(file, FileBytes);
+        for (var attempt = 0; attempt < 3; attempt++)
+        {
+            Assert.That(await FaultOfAsync(() => backup.StepAsync()), Is.EqualTo(BackupFault.Full));
+            await backup.StartAsync();
+        }
+
+        world.PackBytesMax = long.MaxValue;
+        await backup.SendAllAsync();
+        Assert.That(world.PackReads, Is.Zero);
     });
 
     [Test]

@@ -3,14 +3,14 @@ using Gateway.Replication.Backups;
 
 namespace Gateway.Simulation.Backups;
 
-/// <summary>A writer that a test moves by hand. Each whole point that it reports becomes a promise.</summary>
+/// <summary>A writer that a test moves step by step. Each whole point that it reports becomes a promise.</summary>
 internal sealed class SteppedBackup(BackupWorld world, SimulatedVolume volume, uint turn = 1) : IDisposable
 {
     private const int StepsMax = 500;
 
     private BackupWriter? _writer;
 
-    public MemoryRowStore Cache { get; } = new();
+    public CountingRows Cache { get; } = new(new MemoryRowStore());
 
     public BackupWriter Writer => _writer!;
 
@@ -43,18 +43,19 @@ internal sealed class SteppedBackup(BackupWorld world, SimulatedVolume volume, u
     public async Task<List<ObjectId>> CheckAsync()
     {
         var inventory = (await Writer.TakeInventoryAsync(default))!;
-        List<ObjectId> damaged = [.. (await inventory.CleanAsync(renewsLocks: false, default)).Damaged.Union((await inventory.ReadAsync(1, 0, default)).Damaged)];
+        List<ObjectId> damaged = [.. (await inventory.CleanAsync(renewsLocks: world.LockFor is not null, default)).Damaged.Union((await inventory.ReadAsync(1, 0, default)).Damaged)];
         Writer.NoteDamage(damaged);
         return damaged;
     }
 
-    /// <summary>The objects at the target that a reader of the present chain does not know.</summary>
+    /// <summary>The objects at the target that a reader of the present chain does not know, but for point 0 of its last writer.</summary>
     public async Task<List<string>> FindOthersAsync()
     {
         using var rows = new MemoryRowStore();
         var (search, catalog) = ((await PointSearch.OpenAsync(world.Reader, null, default))!, new Catalog(rows));
         await (await search.ReadHeadAsync(default)).LoadCatalogAsync(catalog, default);
-        return [.. world.Bucket.Objects.Keys.Except(catalog.Objects.SelectMany(one => (string[])[world.Reader.NameOfPack(one.Id), world.Reader.NameOfPoint(one.Id)]))];
+        var known = catalog.Objects.Select(one => one.Id).Append(search.Head.Id with { Number = 0 });
+        return [.. world.Bucket.Objects.Keys.Except(known.SelectMany(id => (string[])[world.Reader.NameOfPack(id), world.Reader.NameOfPoint(id)]))];
     }
 
     public void Dispose()

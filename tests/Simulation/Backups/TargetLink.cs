@@ -16,6 +16,9 @@ internal sealed class TargetLink(BackupWorld world) : IBackupTarget
     /// <summary>The process has ended. It begins no request, and gets no answer.</summary>
     public bool IsCut { get; set; }
 
+    /// <summary>The point that is being written will be the reason for deletions.</summary>
+    public bool IsTakingInventory { get; set; }
+
     public async Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
     {
         var (bytes, isPack, sent) = (content.ToArray(), SimulatedBucket.IsPack(name), world.Clock.Elapsed);
@@ -24,7 +27,7 @@ internal sealed class TargetLink(BackupWorld world) : IBackupTarget
             _earlyListing = await ListAsync(name[..(name.IndexOf("points/", StringComparison.Ordinal) + 7)], "", cancellation).ToListAsync(cancellation);
         _busyUntil = (_busyUntil > sent ? _busyUntil : sent) + TimeSpan.FromSeconds(isPack ? bytes.Length / world.BytesPerSecond : 0);
         var request = RequestAsync(() => world.Store(name, bytes, sent), _busyUntil - sent);
-        var isAwaited = bytes.Length == 0 || world.Rule != (isPack ? BackupRule.PointBeforePacks : BackupRule.DeletesBeforePoint);
+        var isAwaited = bytes.Length == 0 || (isPack ? world.Rule != BackupRule.PointBeforePacks : world.Rule != BackupRule.DeletesBeforePoint || !IsTakingInventory);
         if (isAwaited) await request;
     }
 
@@ -39,7 +42,7 @@ internal sealed class TargetLink(BackupWorld world) : IBackupTarget
     // The pages are of different moments.
     public async IAsyncEnumerable<StoredObject> ListAsync(string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        if (after != "" && world.Rule == BackupRule.NoListAfterPoint) yield break;
+        if (after != "" && world.Rule == (IsTakingInventory ? BackupRule.DeletesWithoutListing : BackupRule.ReportsWithoutListing)) yield break;
         if (_earlyListing is { } early)
         {
             _earlyListing = null;
@@ -56,6 +59,9 @@ internal sealed class TargetLink(BackupWorld world) : IBackupTarget
     }
 
     public Task DeleteAsync(IReadOnlyList<StoredObject> objects, CancellationToken cancellation) => RequestAsync(() => world.Delete(objects));
+
+    public Task RenewLockAsync(StoredObject stored, CancellationToken cancellation) =>
+        world.Rule == BackupRule.LocksNotRenewed ? Task.CompletedTask : RequestAsync(() => world.Lock(stored.Name));
 
     private static BackupException Unreachable() => new(BackupFault.Unreachable, "the bucket does not answer");
 
