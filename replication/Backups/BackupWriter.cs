@@ -139,6 +139,7 @@ public sealed class BackupWriter : IDisposable
             if (mode != StepMode.Daily && await IsAtRestAsync(goal, cancellation))
             {
                 CompleteAt = goal.Time;
+                _packs.Rest();
                 return false;
             }
 

@@ -13,6 +13,9 @@ internal sealed class Inheritance(Catalog catalog, Backlog backlog, BackupOption
     private readonly ObjectSizes _sizes = catalog.ReadSizes();
     private readonly ObjectSizes _used = new();
 
+    /// <summary>The bytes of the needed slices before compression, up to the size of a pack.</summary>
+    private readonly ObjectSizes _content = new();
+
     /// <summary>The slices of damaged packs are missing again. Those of wasteful packs are sent again, and stay until then.</summary>
     /// <param name="baseSlices">They may have lost their rows already.</param>
     public void Run(IReadOnlyDictionary<SliceId, SliceRef> baseSlices, IReadOnlySet<ObjectId> damaged, CancellationToken cancellation)
@@ -36,9 +39,18 @@ internal sealed class Inheritance(Catalog catalog, Backlog backlog, BackupOption
         catalog.Apply();
     }
 
-    private bool IsTiny(ObjectId pack) => _sizes[pack] < 2 * options.WasteBytesMin;
+    private bool IsSmall(ObjectId pack) => _sizes[pack] < 2 * options.WasteBytesMin;
 
-    private bool IsWasteful(ObjectId pack) => _used[pack] < _sizes[pack] / 2 && !IsTiny(pack);
+    // Content that compresses very well gives small packs again, and would be read from the nodes for each chain.
+    private bool IsTiny(ObjectId pack) => IsSmall(pack) && _content[pack] < options.PackBytes;
+
+    private bool IsWasteful(ObjectId pack) => _used[pack] < _sizes[pack] / 2 && !IsSmall(pack);
+
+    private void NoteUse(SliceRef slice, FramePlace place)
+    {
+        _used[place.Pack] += place.Length;
+        _content[place.Pack] = (int)Math.Min((long)_content[place.Pack] + slice.Length, options.PackBytes);
+    }
 
     // Both lists are in the order of the ids.
     private void DropUnneeded(IReadOnlyDictionary<SliceId, SliceRef> baseSlices, CancellationToken cancellation)
@@ -50,7 +62,7 @@ internal sealed class Inheritance(Catalog catalog, Backlog backlog, BackupOption
             while (hasLive && live.Current.Slice.Id < slice.Id) hasLive = live.MoveNext();
             var needed = hasLive && live.Current.Slice.Id == slice.Id ? live.Current.Slice : baseSlices.GetValueOrDefault(slice.Id);
             if (_sizes.Contains(place.Pack) && catalog.IsSame(needed, slice))
-                _used[place.Pack] += place.Length;
+                NoteUse(slice, place);
             else
                 catalog.DeletePlaced(slice.Id);
             catalog.ApplyIfFull();

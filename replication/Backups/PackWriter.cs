@@ -12,7 +12,10 @@ internal sealed class PackWriter(VolumeBackup backup, WriterId writer, BackupOpt
     private readonly Compressor _compressor = FrameCipher.CreateCompressor();
     private readonly Queue<Task<byte[]>> _uploads = new();
     private readonly List<ObjectSize> _packs = [];
-    private byte[] _spare = [];
+
+    /// <summary>At most one for each upload. New ones for each point would leave more garbage than the writer otherwise needs.</summary>
+    private readonly Stack<byte[]> _spares = [];
+
     private Pack? _open;
     private uint _number;
 
@@ -27,7 +30,7 @@ internal sealed class PackWriter(VolumeBackup backup, WriterId writer, BackupOpt
         if (_open is null)
         {
             var id = NextId();
-            (_open, _spare) = (new Pack(id, backup.CipherOfPack(id), _spare), []);
+            _open = new Pack(id, backup.CipherOfPack(id), _spares.TryPop(out var spare) ? spare : []);
         }
 
         var place = _open.Add(_compressor, content.Span);
@@ -44,12 +47,14 @@ internal sealed class PackWriter(VolumeBackup backup, WriterId writer, BackupOpt
     public async Task<ObjectSize[]> FlushAsync(CancellationToken cancellation)
     {
         if (_open is not null) await CloseAsync(cancellation);
-        while (_uploads.TryDequeue(out var upload)) await upload;
+        while (_uploads.TryDequeue(out var upload)) _spares.Push(await upload);
         ObjectSize[] packs = [.. _packs];
         _packs.Clear();
-        _spare = [];
         return packs;
     }
+
+    /// <summary>Gives up the buffers, because there is nothing to send for now.</summary>
+    public void Rest() => _spares.Clear();
 
     public void Dispose()
     {
@@ -66,7 +71,7 @@ internal sealed class PackWriter(VolumeBackup backup, WriterId writer, BackupOpt
         SentBytes += content.Length;
         if (options.Rate is { } rate) await rate.PaceAsync(content.Length, cancellation);
         _uploads.Enqueue(UploadAsync(pack, content, cancellation));
-        if (_uploads.Count == UploadsMax || _uploads.Peek().IsCompleted) _spare = await _uploads.Dequeue();
+        if (_uploads.Count == UploadsMax || _uploads.Peek().IsCompleted) _spares.Push(await _uploads.Dequeue());
     }
 
     private async Task<byte[]> UploadAsync(Pack pack, ReadOnlyMemory<byte> content, CancellationToken cancellation)

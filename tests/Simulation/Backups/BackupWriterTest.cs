@@ -274,6 +274,27 @@ public sealed class BackupWriterTest
         Assert.That((backup.Writer.SentBytes, backup.Tip.Chain.First), Is.EqualTo((sent, chain)));
     });
 
+    /// <summary>A pack has what one minute can read. If that compresses well, it would be tiny again after each compaction.</summary>
+    [TestCase(100, ExpectedResult = false)]
+    [TestCase(20_000, ExpectedResult = true)]
+    public bool A_tiny_pack_stays_if_it_has_much_content(int bytes)
+    {
+        var stays = false;
+        Run(Small with { Keep = 3 * Day }, 0, async (world, volume, backup) =>
+        {
+            for (var file = 0; file < 12; file++)
+            {
+                volume.Write(file, bytes, isZeros: true);
+                await backup.SendAllAsync();
+            }
+
+            var pack = world.Reader.NameOfPack(backup.Tip.Packs.Single().Id);
+            await PassDaysAsync(world, backup, 30);
+            stays = world.Bucket.Objects.ContainsKey(pack);
+        });
+        return stays;
+    }
+
     [Test]
     public void A_restart_does_not_end_a_compaction() => Run(Small with { Keep = 3 * Day }, 600, async (world, volume, backup) =>
     {

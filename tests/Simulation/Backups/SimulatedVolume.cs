@@ -71,10 +71,10 @@ internal sealed class SimulatedVolume(VolumeFacts facts, Random random) : IDispo
         return copy;
     }
 
-    public void Write(int file, int bytes)
+    public void Write(int file, int bytes, bool isZeros = false)
     {
         var (content, value) = (new byte[bytes], new byte[SliceRef.Bytes]);
-        random.NextBytes(content);
+        if (!isZeros) random.NextBytes(content);
         var slice = Store(content);
         slice.Write(value);
         Release(file);
