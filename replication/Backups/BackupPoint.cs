@@ -1,4 +1,3 @@
-using System.Text;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
@@ -71,6 +70,9 @@ public sealed record BackupPoint
         && AreAmounts(Age, Content.MissingBaseBytes, Content.MissingBytes, Content.LaterBytes, Content.LostBytes)
         && AreTimes(Time, WrittenAt, Upkeep.Checked, Upkeep.Rebuilt, Upkeep.LockedUntil);
 
+    /// <summary>Only the id, because the members include the secret.</summary>
+    public override string ToString() => Id.ToString();
+
     internal static bool AreAmounts(params long?[] amounts) => amounts.All(amount => amount is null or >= 0 and <= 1L << 60);
 
     internal static bool AreTimes(params DateTimeOffset?[] times) => times.All(time => time?.UtcDateTime.Year is null or > 1 and < 9999);
@@ -79,13 +81,6 @@ public sealed record BackupPoint
     private static bool IsPossibleBase(byte[]? manifest) =>
         manifest is not null
         && Checkpoint.Read(manifest)?.AllSlices.All(slice => slice.Length is > 0 and <= SliceLimits.BytesMax) is not false;
-
-    // The generated method would print all members.
-    private bool PrintMembers(StringBuilder builder)
-    {
-        builder.Append(Id);
-        return true;
-    }
 }
 
 /// <summary>What a point lacks. All sizes are those of slices.</summary>

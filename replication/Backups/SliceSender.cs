@@ -1,6 +1,5 @@
 using System.Buffers;
 using Gateway.Replication.Checksums;
-using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 
 namespace Gateway.Replication.Backups;

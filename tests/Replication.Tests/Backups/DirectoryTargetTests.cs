@@ -65,11 +65,11 @@ public sealed class DirectoryTargetTests
     [Test]
     public async Task Another_disk_or_an_empty_mount_point_is_neither_used_nor_damage([Values] bool isExchanged)
     {
-        await Backup.CreateAsync(_target, BackedUpVolume.Key, Guid.NewGuid(), default);
+        await Backup.CreateAsync(_target, BackedUpVolume.Key, new Guid(1, 0, 0, new byte[8]), default);
         await _target.PutAsync("v/a", new byte[1], default);
         Directory.Move(Root, Root + "-unplugged");
         Directory.CreateDirectory(Root);
-        if (isExchanged) await Backup.CreateAsync(new DirectoryTarget(Root), BackedUpVolume.Key, Guid.NewGuid(), default);
+        if (isExchanged) await Backup.CreateAsync(new DirectoryTarget(Root), BackedUpVolume.Key, new Guid(2, 0, 0, new byte[8]), default);
         foreach (var call in new[] { _target.PutAsync("v/b", default, default), _target.GetAsync("v/a", 0, 1, default), ListAsync("v/", ""), _target.DeleteAsync([new("v/a", 1)], default) })
             Assert.That((await FailureOf(call)).Fault, Is.EqualTo(BackupFault.Unreachable));
         Assert.That(Directory.GetFileSystemEntries(Root), Has.Length.EqualTo(isExchanged ? 1 : 0));
@@ -81,7 +81,7 @@ public sealed class DirectoryTargetTests
     [Test]
     public async Task A_part_of_the_marker_is_not_taken_for_all_of_it()
     {
-        await Backup.CreateAsync(new DirectoryTarget(Root), BackedUpVolume.Key, Guid.NewGuid(), default);
+        await Backup.CreateAsync(new DirectoryTarget(Root), BackedUpVolume.Key, BackedUpVolume.Id, default);
         Assert.That(await _target.GetAsync(BackupMarker.Name, 0, 1, default), Has.Length.EqualTo(1));
         await Backup.OpenAsync(_target, BackedUpVolume.Key, default);
     }

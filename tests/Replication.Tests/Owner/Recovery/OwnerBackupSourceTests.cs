@@ -47,6 +47,7 @@ public sealed class OwnerBackupSourceTests : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        if (_host is not null) await _host.DisposeAsync();
         await _cluster.DisposeAsync();
         _catalog.Dispose();
     }

@@ -31,7 +31,11 @@ public sealed class RestoredContentTests : IRestoredContent, IAsyncDisposable
         await TestCluster.UntilAsync(() => _host.Status.Nodes.All(node => node.State == "up"), "all nodes are up");
     }
 
-    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        if (_host is not null) await _host.DisposeAsync();
+        await _cluster.DisposeAsync();
+    }
 
     [Test]
     public async Task A_client_waits_while_the_backup_is_unreachable_and_nothing_counts_as_damage()
