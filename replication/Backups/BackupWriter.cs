@@ -30,7 +30,7 @@ public sealed class BackupWriter : IDisposable
     private readonly HashSet<ObjectId> _damaged = [];
 
     /// <summary>Null if the next point must begin a chain.</summary>
-    private ChainBase? _base;
+    private ChainStart? _base;
 
     /// <summary>With its hold. Null when all is sent, or a new one is needed.</summary>
     private (Goal Goal, ISliceHold Hold)? _round;
@@ -69,7 +69,7 @@ public sealed class BackupWriter : IDisposable
 
     public async Task StartAsync(CancellationToken cancellation)
     {
-        _base = await _points.StartAsync(cancellation) is { } manifest ? new ChainBase(manifest) : null;
+        _base = await _points.StartAsync(cancellation) is { } manifest ? new ChainStart(manifest) : null;
         _needsScan = Tip?.Content is { } content && content.UnsentBytes() + content.LostBytes > 0;
         if (!_needsScan) _catalog.Clear(CatalogRows.WantedKind);
         CompleteAt = Tip?.Kept.Concat(_points.IsTipDamaged ? [] : [Tip.Chain]).Select(chain => chain.WholeTo)
@@ -172,7 +172,7 @@ public sealed class BackupWriter : IDisposable
         foreach (var isNew in (bool[])[false, true])
         {
             _catalog.Apply();
-            _base = await ChainBase.ChooseAsync(_source, isNew, cancellation);
+            _base = await ChainStart.ChooseAsync(_source, isNew, cancellation);
             new Inheritance(_catalog, _backlog, _options).Run(_base.Slices, _damaged, cancellation);
             var goal = await Goal.ReadAsync(_source, _time, cancellation);
             if (!await _journal.TrySendAsync(_base.Manifest.Position, goal.Position, cancellation)) continue;

@@ -6,7 +6,7 @@ using Gateway.Replication.Store.Layers;
 namespace Gateway.Replication.Backups;
 
 /// <summary>The checkpoint with which a chain begins.</summary>
-internal sealed class ChainBase(Checkpoint manifest)
+internal sealed class ChainStart(Checkpoint manifest)
 {
     private List<SliceRef>? _missing;
 
@@ -16,11 +16,11 @@ internal sealed class ChainBase(Checkpoint manifest)
 
     /// <summary>The newest checkpoint, or else a new one. Its rows add up to its hash, because older chains will expire for it.</summary>
     /// <param name="isNew">The newest one is not to be tried.</param>
-    public static async Task<ChainBase> ChooseAsync(IBackupSource source, bool isNew, CancellationToken cancellation)
+    public static async Task<ChainStart> ChooseAsync(IBackupSource source, bool isNew, CancellationToken cancellation)
     {
-        if (!isNew && FindNewest(source) is { } newest && await AddsUpAsync(source, newest, cancellation)) return new ChainBase(newest);
+        if (!isNew && FindNewest(source) is { } newest && await AddsUpAsync(source, newest, cancellation)) return new ChainStart(newest);
         return await source.WriteCheckpointAsync(cancellation) is { } written && await AddsUpAsync(source, written, cancellation)
-            ? new ChainBase(written)
+            ? new ChainStart(written)
             : throw new BackupException(BackupFault.Unreachable, "the volume cannot write a checkpoint now: its nodes are full or away");
     }
 
