@@ -27,6 +27,8 @@ public sealed class BackupSlices : IAsyncDisposable
     /// <summary>For a reader that needs every slice, in the order in which they were written. Damage throws, too.</summary>
     internal ISliceSource Strict => new StrictReader(this);
 
+    internal Catalog Catalog => _catalog;
+
     /// <summary>Whether the catalog lists the slice.</summary>
     public bool Has(SliceRef slice) => _catalog.Find(slice) is not null;
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
@@ -19,6 +20,8 @@ public sealed class FoundPoint
 
     public VolumeBackup Backup => _chain.Backup;
 
+    internal StoredChain Chain => _chain;
+
     /// <summary>Loads the catalog.</summary>
     /// <param name="catalog">Rows that nobody else uses. If they are from an earlier call, only what they lack is read.</param>
     /// <param name="openSpare">Returns more such rows. It is called once at most, when a pack is damaged. The caller disposes them.</param>
@@ -35,7 +38,7 @@ public sealed class FoundPoint
         {
             var outcome = await _chain.Base!.RestoreAsync(new CheckedSlices(slices.Strict), rows, cancellation);
             if (outcome != StoreOutcome.Ok) throw Damaged(_chain.Points[0].Id, "has a checkpoint that does not match its hash");
-            await ReplayAsync(rows, cancellation);
+            await ReplayAsync(rows, ReadJournalAsync(0, cancellation));
         }
         catch (BackupException error) when (error.Fault == BackupFault.Damaged && rows.Applied.Index == 0)
         {
@@ -45,9 +48,6 @@ public sealed class FoundPoint
         {
             throw Inconsistent(error);
         }
-
-        if (rows.Applied != Point.Position || new RowSum(rows.Count, rows.SetHash) != Point.Rows)
-            throw Damaged(Id, "does not match the hash of its rows");
     }
 
     /// <summary>The slices that the point says it has, and that its catalog lacks. For rows from <see cref="RebuildAsync"/>.</summary>
@@ -59,6 +59,46 @@ public sealed class FoundPoint
         for (SliceId? after = null; SystemRows.ReadLiveSlices(view, after, page) is > 0 and var count; after = page[count - 1].Id)
             missing += page.Take(count).Where(one => !ofCheckpoints.Contains(one) && !slices.Has(one)).Sum(one => (long)one.Length);
         return Math.Max(0, missing - Point.Content.UnsentBytes() - Point.Content.LostBytes);
+    }
+
+    /// <summary>The journal of the chain covers what rows at this position lack. Only a replay shows whether they belong to it.</summary>
+    internal bool Covers(AppliedPosition position) =>
+        position.Index > 0 && position.Index >= _chain.Base!.Position.Index && position.Index <= Point.Position.Index;
+
+    /// <summary>The frames with the entries after an index. The first may also have earlier ones.</summary>
+    internal async IAsyncEnumerable<byte[]> ReadJournalAsync(ulong after, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var frames = _chain.Points.Where(point => point.Point!.Position.Index > after).SelectMany(point => point.Point!.Journal);
+        await foreach (var ((pack, _, _), content) in Backup.ReadFramesAsync(frames, cancellation))
+        {
+            if (content is null || JournalFrame.Read(content) is null)
+                throw BackupException.Damaged(Backup.NameOfPack(pack), $"is missing or damaged{PointSearch.Advise(_chain, pack)}");
+            yield return content;
+        }
+    }
+
+    /// <summary>Makes earlier rows those of the point, and compares their hash. After a failure they are of no use.</summary>
+    internal async Task ReplayAsync(IRowStore rows, IAsyncEnumerable<byte[]> frames)
+    {
+        // The hash at the end covers all rows, so those in the journal do not matter.
+        var (replay, applied) = (new RowReplay(rows, int.MaxValue) { AcceptedThrough = ulong.MaxValue }, rows.Applied.Index);
+        try
+        {
+            await foreach (var frame in frames)
+            {
+                var entries = JournalFrame.Read(frame) ?? throw Damaged(Id, "has a damaged journal");
+                foreach (var entry in entries.Where(entry => entry.Index > applied)) Stage(replay, rows, entry);
+            }
+
+            replay.Publish();
+        }
+        catch (Exception error) when (IsOfMalformedRows(error))
+        {
+            throw Inconsistent(error);
+        }
+
+        if (rows.Applied != Point.Position || new RowSum(rows.Count, rows.SetHash) != Point.Rows)
+            throw Damaged(Id, "does not match the hash of its rows");
     }
 
     // Row stores trust the rows of the store that they interpret. Here they may be forged, and only these rows are at stake.
@@ -94,24 +134,11 @@ public sealed class FoundPoint
 
     private BackupException Damaged(ObjectId point, string problem) => BackupException.Damaged(Backup.NameOfPoint(point), problem);
 
-    // The hash at the end covers all rows, so those in the journal do not matter.
-    private async Task ReplayAsync(IRowStore rows, CancellationToken cancellation)
+    private void Stage(RowReplay replay, IRowStore rows, JournalEntry entry)
     {
-        var replay = new RowReplay(rows, int.MaxValue) { AcceptedThrough = ulong.MaxValue };
-        var frames = _chain.Points.SelectMany(point => point.Point!.Journal);
-        await foreach (var ((pack, _, _), content) in Backup.ReadFramesAsync(frames, cancellation))
-        {
-            if (content is null || JournalFrame.Read(content) is not { } entries)
-                throw BackupException.Damaged(Backup.NameOfPack(pack), $"is missing or damaged{PointSearch.Advise(_chain, pack)}");
-            foreach (var entry in entries)
-            {
-                if (!JournalChain.Follows(rows.Applied.Chain, entry)) throw Damaged(Id, $"has a gap in its journal at entry {entry.Index}");
-                if (entry.Type == JournalEntryType.Transaction) Check(TransactionRecord.ReadRows(entry.Payload.Span));
-                replay.Stage(entry);
-            }
-        }
-
-        replay.Publish();
+        if (!JournalChain.Follows(rows.Applied.Chain, entry)) throw Damaged(Id, $"has a gap in its journal at entry {entry.Index}");
+        if (entry.Type == JournalEntryType.Transaction) Check(TransactionRecord.ReadRows(entry.Payload.Span));
+        replay.Stage(entry);
     }
 
     /// <summary>For the slices of a checkpoint, which are read whole.</summary>

@@ -30,6 +30,9 @@ public sealed class PointSearch
     /// <summary>Names the damaged points that were passed over.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
+    /// <summary>No later point can change what is found.</summary>
+    internal bool IsOfTime => _at is not null;
+
     /// <summary>Null if the volume has no point yet.</summary>
     /// <param name="at">
     /// Null for the latest. Otherwise later states are not wanted. A target with versions knows when it got each point, and later ones are
@@ -86,7 +89,7 @@ public sealed class PointSearch
             ? string.Create(CultureInfo.InvariantCulture, $"; try --at {time.UtcDateTime + AdviceStep:yyyy-MM-ddTHH:mm:ss}Z")
             : "";
 
-    private bool Fits(BackupPoint point, bool mayBePartial) =>
+    internal bool Fits(BackupPoint point, bool mayBePartial) =>
         !(point.Time > _at) && (mayBePartial ? point.Content.MissingBaseBytes == 0 : point.Content.IsWhole());
 
     private void NoteSkipped(ObjectId id)

@@ -51,9 +51,18 @@ internal sealed record StoredChain(VolumeBackup Backup, IReadOnlyList<StoredPoin
     public async Task<string?> LoadCatalogAsync(Catalog catalog, CancellationToken cancellation)
     {
         var cached = catalog.Point;
-        var later = Points.Skip(Points.Select(point => (ObjectId?)point.Id).ToList().IndexOf(cached) + 1).ToList();
-        if (later.Count == Points.Count) catalog.Clear();
-        var damaged = Damaged is { } id ? Backup.NameOfPoint(id) : null;
+        if (!Has(cached)) catalog.Clear();
+        return await ExtendCatalogAsync(catalog, cached, Damaged is { } id ? Backup.NameOfPoint(id) : null, cancellation);
+    }
+
+    public bool Has(ObjectId? point) => Points.Any(one => one.Id == point);
+
+    /// <summary>The same for a catalog that is being read: it loses no row. It can be repeated after a failure.</summary>
+    /// <param name="reached">The last point whose rows it has.</param>
+    /// <param name="damaged">What it lacks already; null for nothing.</param>
+    public async Task<string?> ExtendCatalogAsync(Catalog catalog, ObjectId? reached, string? damaged, CancellationToken cancellation)
+    {
+        var later = Points.Skip(Points.Select(point => (ObjectId?)point.Id).ToList().IndexOf(reached) + 1).ToList();
         await foreach (var (place, content) in Backup.ReadFramesAsync(later.SelectMany(point => point.Point!.Catalog), cancellation))
         {
             if (content is not null && CatalogRows.AreValid(content)) catalog.Apply(content);

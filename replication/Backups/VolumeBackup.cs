@@ -75,11 +75,16 @@ public sealed class VolumeBackup
         return length;
     }
 
-    internal async Task<StoredPoint> ReadPointAsync(ObjectId id, CancellationToken cancellation)
+    internal async Task<StoredPoint> ReadPointAsync(ObjectId id, CancellationToken cancellation) =>
+        OpenPoint(id, await GetPointAsync(id, cancellation));
+
+    /// <summary>The object as it is stored; null if it is missing.</summary>
+    internal Task<byte[]?> GetPointAsync(ObjectId id, CancellationToken cancellation) =>
+        Target.GetAsync(NameOfPoint(id), 0, FrameCipher.BytesMaxOf(FrameCipher.ContentBytesMax), cancellation);
+
+    internal StoredPoint OpenPoint(ObjectId id, byte[]? frame)
     {
-        var name = NameOfPoint(id);
-        var frame = await Target.GetAsync(name, 0, FrameCipher.BytesMaxOf(FrameCipher.ContentBytesMax), cancellation);
-        using var cipher = new FrameCipher(_key, name);
+        using var cipher = new FrameCipher(_key, NameOfPoint(id));
         var point = cipher.Open(frame, 0) is { } json ? Parse(json) : null;
         return new StoredPoint(id, point?.Id == id && point.IsPossible ? point : null, frame?.Length ?? 0);
     }

@@ -19,6 +19,9 @@ public sealed class EmbeddedControlPlane : IControlPlane, IDisposable
         _table = new ControlTable(values, version, file.Store);
     }
 
+    /// <summary>In memory only, for values that are derived again at each start.</summary>
+    public EmbeddedControlPlane() => _table = new ControlTable(new(StringComparer.Ordinal), 0, (_, _) => { });
+
     /// <summary>Opens or creates the control plane in a directory of its own.</summary>
     /// <exception cref="ControlPlaneException">Another process has it open, or the file is not one of ours.</exception>
     public static EmbeddedControlPlane Open(string directory)

@@ -28,6 +28,12 @@ public interface IVolumeStore
     /// <summary>The space that clients see, in which deleted content is free at once. It is an estimate, and admits no change.</summary>
     StoreSpace ShownSpace => Space;
 
+    /// <summary>
+    /// The rows follow those of a volume at another site. They change without mutations, which are all refused, and the locks and opens in
+    /// them are those of that site.
+    /// </summary>
+    bool IsCopy => false;
+
     /// <summary>The directories whose files are written with a protection of their own.</summary>
     IReadOnlyList<ContentClass> Classes => [];
 

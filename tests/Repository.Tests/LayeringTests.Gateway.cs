@@ -8,7 +8,7 @@ public sealed partial class LayeringTests
     [TestCase("/Identity", "Kerberos Users")]
     [TestCase("/Telemetry", "Audit Metrics")]
     [TestCase("/Cluster", "Records Drills Reports Machines Alerts Domain Extraction Recovery Backups")]
-    [TestCase("/Hosting", "Logging Nodes Serving Volumes Monitoring")]
+    [TestCase("/Hosting", "Logging Nodes Serving Volumes Monitoring Following")]
     [TestCase("/Administration", "Importing Operations Api")]
     [TestCase("/Administration/Operations", "Accounts Addresses Machines Volumes History Quotas Grants Sharing Claims Backups Monitoring")]
     [TestCase("/Kubernetes", "Services Csi")]

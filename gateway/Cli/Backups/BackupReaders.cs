@@ -2,7 +2,9 @@ using System.CommandLine;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Files;
 using Gateway.Cli.Printing;
+using Gateway.Cli.Processes;
 using Gateway.Cluster.Backups;
+using Gateway.Hosting.Following;
 using Gateway.Replication;
 using Gateway.Replication.Backups;
 using Gateway.Settings;
@@ -14,6 +16,7 @@ namespace Gateway.Cli.Backups;
 internal sealed class BackupReaders(CommonSettings common, Func<string, string?> environment)
 {
     private readonly PlaceOptions _place = new();
+    private readonly SecondSiteSettings _site = new(common, environment);
     private readonly Argument<string> _target = Verbs.Argument("TARGET", "a new or empty directory for the files");
     private readonly Option<string?> _keyFile =
         Verbs.Option<string?>("--key-file", "a file with the recovery key; otherwise it is asked for", "FILE");
@@ -26,7 +29,7 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
         Verbs.Option<bool>("--new-secret", "after a break-in: drop the secret, passwords and tokens");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
 
-    private delegate Task<int> Reading(ParseResult parse, Opened opened, CancellationToken stop);
+    private delegate Task<int> Reading(ParseResult parse, Request request, CancellationToken stop);
 
     public IEnumerable<Command> All =>
     [
@@ -35,6 +38,7 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
         Make(
             "restore", "Make an empty directory the data directory of a backed-up cluster",
             [common.Data.Option, common.Config, _partial, _nodes, _newSecret, _yes], CheckRestore, RestoreAsync),
+        Make("serve", "Serve a backup read-only over NFS and SMB, and follow it", [_partial, .. _site.Options], CheckServe, ServeAsync),
     ];
 
     private static IEnumerable<string> Describe(RestoreReport report)
@@ -72,7 +76,7 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
             var at = parse.GetValue(_at) is { } second ? DateTimeOffset.FromUnixTimeSeconds(second) : (DateTimeOffset?)null;
             var isPartial = parse.CommandResult.Command.Options.Contains(_partial) && parse.GetValue(_partial);
             var choice = new PointChoice(at, parse.GetValue(_volume), isPartial);
-            return await read(parse, new Opened(await Backup.OpenAsync(target, key, stop), place, key, choice), stop);
+            return await read(parse, new Request(target, place, key, choice), stop);
         }
         catch (BackupException error)
         {
@@ -95,9 +99,9 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
         }
     }
 
-    private async Task<int> ListAsync(ParseResult parse, Opened opened, CancellationToken stop)
+    private async Task<int> ListAsync(ParseResult parse, Request request, CancellationToken stop)
     {
-        var volumes = await opened.Choice.ListAsync(opened.Backup, stop);
+        var volumes = await request.Choice.ListAsync(await request.OpenAsync(stop), stop);
         var spans = (
             from search in volumes.OrderBy(search => search.Head.Volume, StringComparer.Ordinal)
             from chain in search.Chains
@@ -114,10 +118,11 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
         return ExitCode.Success;
     }
 
-    private async Task<int> ExtractAsync(ParseResult parse, Opened opened, CancellationToken stop)
+    private async Task<int> ExtractAsync(ParseResult parse, Request request, CancellationToken stop)
     {
         if (parse.GetRequiredValue(_target) is not [_, ..] target) throw new SettingException("TARGET must not be empty");
-        var report = await new BackupExtraction(opened.Backup, opened.Choice, target, parse.GetValue(_path)).RunAsync(stop);
+        var backup = await request.OpenAsync(stop);
+        var report = await new BackupExtraction(backup, request.Choice, target, parse.GetValue(_path)).RunAsync(stop);
         var origin = $"The files are as of {BackupText.Time(report.LastChange)}.";
         Output.Write(parse.GetValue(common.Json), report, ExtractCommand.Describe(report, origin, "Try another time with --at."));
         return report.Complete ? ExitCode.Success : ExitCode.Failure;
@@ -137,11 +142,12 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
             throw new SettingException("nothing was changed; --yes does it without asking", ErrorCode.Conflict);
     }
 
-    private async Task<int> RestoreAsync(ParseResult parse, Opened opened, CancellationToken stop)
+    private async Task<int> RestoreAsync(ParseResult parse, Request request, CancellationToken stop)
     {
-        var restore = new BackupRestore(opened.Backup, opened.Place, opened.Key, FindData(parse), BootTimeProvider.Instance)
+        var backup = await request.OpenAsync(stop);
+        var restore = new BackupRestore(backup, request.Place, request.Key, FindData(parse), BootTimeProvider.Instance)
         {
-            Choice = opened.Choice,
+            Choice = request.Choice,
             Nodes = parse.GetValue(_nodes) ?? BackupRestore.UsualNodes,
             HasNewSecret = parse.GetValue(_newSecret),
         };
@@ -150,7 +156,21 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
         return ExitCode.Success;
     }
 
-    private sealed record Opened(Backup Backup, BackupPlace Place, RecoveryKey Key, PointChoice Choice);
+    private void CheckServe(ParseResult parse)
+    {
+        _ = _site.Read(parse);
+        if (_site.ReadMirror(parse) is not null && parse.GetValue(_at) is not null)
+            throw new SettingException("--mirror follows the backup, so it takes no --at: serve the directory of the mirror at that time");
+    }
+
+    private Task<int> ServeAsync(ParseResult parse, Request request, CancellationToken stop) => SecondSiteProcess.RunAsync(
+        new SecondSiteOptions(_site.Read(parse), request.Target, request.Key, request.Choice) { Mirror = _site.ReadMirror(parse) }, stop);
+
+    /// <summary>The backup is not open yet, because a site with a mirror starts without it.</summary>
+    private sealed record Request(IBackupTarget Target, BackupPlace Place, RecoveryKey Key, PointChoice Choice)
+    {
+        public Task<Backup> OpenAsync(CancellationToken stop) => Backup.OpenAsync(Target, Key, stop);
+    }
 
     /// <summary>Times between which a volume has a point for each minute with changes.</summary>
     private sealed record PointSpan(string Volume, Guid VolumeId, DateTimeOffset From, DateTimeOffset To, bool IsWhole);

@@ -37,6 +37,9 @@ internal sealed class RestoredValues(SavedRecords? saved, Guid former, ClusterSe
         return volumes.Aggregate(live, (all, one) => all.With(VolumeRecords.Prefix + one.Name, WriteRecord(one.Record)));
     }
 
+    /// <summary>For a site that only reads: the settings of a rehearsal, without volumes and backups.</summary>
+    public ControlValues MakeSettings() => Rehearsals.Withhold(Settings()).Live;
+
     private static string Write<T>(T value) => ClusterJson.Write(value, ClusterJson.TypeWithDefaults<T>());
 
     // With the real secret, any address of a node or machine would let a rehearsal take over the real volumes.

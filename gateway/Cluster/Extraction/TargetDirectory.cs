@@ -84,7 +84,7 @@ internal sealed class TargetDirectory : IDisposable
     }
 
     // Compares inodes, because symbolic links and bind mounts give a directory several paths.
-    private static bool IsWithin(string path, string outer)
+    public static bool IsWithin(string path, string outer)
     {
         var wanted = LocalFiles.Describe(outer).Identity;
         for (var at = LocalFiles.Describe(path).Identity; at != wanted;)

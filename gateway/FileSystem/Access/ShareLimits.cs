@@ -27,7 +27,9 @@ internal sealed class ShareLimits
     public ShareLimits(IVolumeStore store)
     {
         using var rows = store.OpenSnapshot();
-        _mayExist = ReadCounter(rows) != 0;
+
+        // A copy gets its first limit without a mutation.
+        _mayExist = store.IsCopy || ReadCounter(rows) != 0;
     }
 
     /// <summary>False spares a volume that has never had a limit all lookups.</summary>

@@ -19,8 +19,8 @@ internal sealed class LockedInodes
     {
         _store = store;
 
-        // Locks have no history, and current locks do not apply to earlier versions.
-        if (store is ReadOnlyStore) return;
+        // Locks have no history, and current locks do not apply to earlier versions, nor to a copy.
+        if (store is ReadOnlyStore or { IsCopy: true }) return;
 
         using var rows = _store.OpenSnapshot();
         using var cursor = rows.OpenCursor();

@@ -161,7 +161,7 @@ public sealed class Open
     /// </summary>
     public void SaveLater(PersistentGrant grant)
     {
-        if (Tree.IsHistorical || (Link is not null && (Access & AccessMask.Delete) != 0)) return;
+        if (Tree.IsHistorical || Tree.IsCopy || (Link is not null && (Access & AccessMask.Delete) != 0)) return;
         if (Encoding.UTF8.GetByteCount(grant.Share) > PersistentGrant.ShareBytesMax) return;
 
         SavedGrant = grant;

@@ -148,7 +148,7 @@ public sealed class OpenLocks
     private async ValueTask<FileStatus> TryLockAsync(OpenLock[] wanted, LockNumber number)
     {
         var mutation = new OpenLockMutation(_open, wanted, number);
-        if (_open.Tree.IsHistorical) return mutation.GrantInHistory();
+        if (_open.Tree.IsHistorical || _open.Tree.IsCopy) return mutation.GrantInHistory();
 
         var outcome = await Content.Table.Store.ExecuteAsync(mutation);
         if (outcome == StoreOutcome.Ok) return mutation.Status;

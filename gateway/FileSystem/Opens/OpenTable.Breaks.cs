@@ -89,6 +89,21 @@ public sealed partial class OpenTable
         breaks?.Send();
     }
 
+    /// <summary>Takes all caching from all clients, without waiting for acknowledgements.</summary>
+    internal async Task BreakAllAsync()
+    {
+        foreach (var entry in _files.Values)
+        {
+            var breaks = new BreakList();
+            lock (entry.Sync)
+            {
+                foreach (var content in entry.Contents) Break(content, null, LeaseState.All, LeaseState.None, breaks);
+            }
+
+            await breaks.SendAsync();
+        }
+    }
+
     void IOpenFiles.BreakDirectory(InodeId directory) => BreakDirectory(directory, null);
 
     void IOpenFiles.BreakParent(InodeId inode)

@@ -120,6 +120,9 @@ public abstract class TreeServices : IFileTree
     /// <summary>True for a historical tree, which is read-only.</summary>
     internal bool IsHistorical => !Mutations.Volume.IsWritable;
 
+    /// <inheritdoc cref="IVolumeStore.IsCopy"/>
+    internal bool IsCopy => Store.IsCopy;
+
     internal IVolumeStore Store { get; }
 
     private protected FileContent Content { get; }

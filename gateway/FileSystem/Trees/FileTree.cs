@@ -90,6 +90,8 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         IVolumeStore store, FileTreeOptions options, TimeProvider clock, ILogger logger, AuditListener? audit = null, SidMap? sids = null,
         CancellationToken cancellation = default)
     {
+        if (store.IsCopy) return OpenCopy(store, options, clock, logger, audit, sids);
+
         var found = new InitializeVolumeMutation(options.RootOwner);
         var outcome = await store.ExecuteAsync(found, cancellation);
         if (outcome != StoreOutcome.Ok) throw new IOException($"Cannot read the metadata of the volume: {outcome}.");
@@ -130,6 +132,14 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         await _background.DisposeAsync();
     }
 
+    /// <summary>Call when the rows of a copy have changed. What has changed is not known, so clients drop all that they cache.</summary>
+    internal async Task NoteCopyChangedAsync()
+    {
+        Claims.Table.ForgetReady();
+        await Opens.BreakAllAsync();
+        Watches.OverflowAll();
+    }
+
     internal override bool TryFindUnlisted(InodeId directory, ReadOnlySpan<byte> name, out InodeAttributes found)
     {
         found = default;
@@ -138,6 +148,17 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
 
     private protected override ValueTask<bool> TryRedirectAsync(TreeMutation refused) =>
         Origin?.Folder is SnapshotFolder folder ? FolderClaim.TryAsync(folder, refused) : ValueTask.FromResult(false);
+
+    // The opens in the rows are not restored, and all upkeep is left to the site that owns the volume.
+    private static FileTree OpenCopy(
+        IVolumeStore store, FileTreeOptions options, TimeProvider clock, ILogger logger, AuditListener? audit, SidMap? sids)
+    {
+        VolumeIdentity identity;
+        using (var rows = store.OpenSnapshot())
+            identity = rows.TryGet(RowKeys.Volume, out var row) ? VolumeIdentity.Read(row) : throw new IOException("The volume is empty.");
+        options = options with { BackgroundPeriod = TimeSpan.Zero, NotesAccessTimes = false };
+        return Create(store, identity, origin: null, options, clock, logger, audit, sids);
+    }
 
     private static FileTree Create(
         IVolumeStore store, VolumeIdentity identity, HistoryOrigin? origin, FileTreeOptions options, TimeProvider clock, ILogger logger,

@@ -91,6 +91,20 @@ public sealed class Watch : IDisposable
         answered.Answer.TrySetResult(result);
     }
 
+    /// <summary>Reports that there were changes, without saying which.</summary>
+    internal void Overflow()
+    {
+        Request? answered;
+        lock (_sync)
+        {
+            answered = _requests.First?.Value;
+            if (answered is not null) _requests.RemoveFirst();
+            (_events, _bytes, _overflown) = ([], 0, answered is null);
+        }
+
+        answered?.Answer.TrySetResult(new WatchResult(WatchOutcome.Overflow, []));
+    }
+
     internal void End(WatchOutcome outcome)
     {
         Request[] ended;

@@ -67,6 +67,12 @@ public sealed class WatchTable : TreeListener
         foreach (var watch in Of(directory)) watch.End(WatchOutcome.DirectoryDeleted);
     }
 
+    /// <summary>Has all clients list their directories again.</summary>
+    internal void OverflowAll()
+    {
+        foreach (var watch in _watches.Values.SelectMany(watches => watches)) watch.Overflow();
+    }
+
     public override void OnChange(TreeChange change)
     {
         if (Count == 0) return;

@@ -21,7 +21,7 @@ internal sealed class Admission : IAdmission
         Export = export;
         Credentials = credentials;
         Caller = caller;
-        IsReadOnly = isReadOnly;
+        IsReadOnly = isReadOnly || rules.Tree.IsCopy;
     }
 
     private Admission(Admission present, FileTree past)

@@ -10,7 +10,7 @@ namespace Gateway.Nfs.Locks;
 /// <remarks>
 /// There is no grace period: locks are rows and survive a restart of the server, so a reclaim is a lock like any other. Every operation
 /// may be repeated, because clients send again after a lost connection. Late copies do not get here: see <see cref="LockAnswers"/>.
-/// Threading: any.
+/// A copy of a volume grants shared locks without storing them, because it refuses all that they would exclude. Threading: any.
 /// </remarks>
 internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, GrantCallbacks callbacks)
 {
@@ -22,7 +22,7 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
         if (status != Nlm4Status.Granted) return (status, null);
 
         status = await CheckAccessAsync(admission, inode);
-        if (status != Nlm4Status.Granted) return (status, null);
+        if (status != Nlm4Status.Granted || admission.Tree.IsCopy) return (status, null);
 
         var result = await admission.Tree.Locks.TestAsync(wanted.Request(inode));
         return result.Status == FileStatus.LockConflict && result.Conflict is null
@@ -39,33 +39,9 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
         if (status == Nlm4Status.Granted && !wanted.IsInRange) status = Nlm4Status.FileTooBig;
         if (status == Nlm4Status.Granted && wanted.Exclusive && admission.IsReadOnly) status = Nlm4Status.ReadOnlyFileSystem;
         if (status == Nlm4Status.Granted) status = await CheckAccessAsync(admission, inode);
-        if (status != Nlm4Status.Granted) return status;
-
-        var state = wanted.State;
-        if (monitored)
-        {
-            (var watched, state) = await WatchAsync(call, admission, wanted.Client, state);
-            if (watched != FileStatus.Ok) return watched.ToNlm4();
-        }
-
-        var request = wanted.Request(inode, state);
-        var locks = admission.Tree.Locks;
-
-        // A callback that fails while this request runs must not release the lock that the reply confirms.
-        callbacks.Pending.Forget(request);
-        var result = wanted.Block
-            ? await locks.LockOrWaitAsync(
-                request, callbacks.For(wanted, locks, byMessage), () => SavedWaits.Describe(wanted, request, byMessage))
-            : await locks.LockAsync(request);
-
-        // This reply tells the client that it has the lock. A callback in flight is therefore redundant, and the client's reply to it must
-        // be ignored.
-        if (result.Status == FileStatus.Ok) callbacks.Pending.Confirm(request, locks);
-        if (!monitored || result.Status is not (FileStatus.Ok or FileStatus.LockWaiting)) return result.Status.ToNlm4();
-
-        // Meanwhile a notification may have freed the client's other locks, so that the client was forgotten.
-        var (known, _) = await WatchAsync(call, admission, wanted.Client, state);
-        return (known == FileStatus.Ok ? result.Status : known).ToNlm4();
+        return status != Nlm4Status.Granted || admission.Tree.IsCopy
+            ? status
+            : await TakeAsync(call, wanted, admission, inode, monitored, byMessage);
     }
 
     /// <summary>Ends the wait for a lock. If the lock was granted and the client does not know it yet, the lock is released.</summary>
@@ -93,7 +69,7 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
     public async ValueTask<Nlm4Status> UnlockAsync(RpcContext call, LockCall wanted)
     {
         var (status, admission, inode) = Enter(call, wanted.Handle);
-        if (status != Nlm4Status.Granted) return status;
+        if (status != Nlm4Status.Granted || admission.Tree.IsCopy) return status;
 
         foreach (var exclusive in new[] { true, false })
         {
@@ -112,7 +88,7 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
     public async ValueTask<Nlm4Status> ShareAsync(RpcContext call, ShareCall wanted, bool ends)
     {
         var (status, admission, inode) = Enter(call, wanted.Handle);
-        if (status != Nlm4Status.Granted) return status;
+        if (status != Nlm4Status.Granted || admission.Tree.IsCopy) return status;
 
         var locks = admission.Tree.Locks;
         if (ends)
@@ -131,6 +107,36 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
         var shared = await locks.ShareAsync(inode, wanted.Owner.In(state), wanted.Access, wanted.Deny);
         if (shared == FileStatus.Ok) (shared, _) = await WatchAsync(call, admission, wanted.Client, state);
         return shared.ToNlm4();
+    }
+
+    private async ValueTask<Nlm4Status> TakeAsync(
+        RpcContext call, LockCall wanted, Admission admission, InodeId inode, bool monitored, bool byMessage)
+    {
+        var state = wanted.State;
+        if (monitored)
+        {
+            (var watched, state) = await WatchAsync(call, admission, wanted.Client, state);
+            if (watched != FileStatus.Ok) return watched.ToNlm4();
+        }
+
+        var request = wanted.Request(inode, state);
+        var locks = admission.Tree.Locks;
+
+        // A callback that fails while this request runs must not release the lock that the reply confirms.
+        callbacks.Pending.Forget(request);
+        var result = wanted.Block
+            ? await locks.LockOrWaitAsync(
+                request, callbacks.For(wanted, locks, byMessage), () => SavedWaits.Describe(wanted, request, byMessage))
+            : await locks.LockAsync(request);
+
+        // This reply tells the client that it has the lock. A callback in flight is therefore redundant, and the client's reply to it must
+        // be ignored.
+        if (result.Status == FileStatus.Ok) callbacks.Pending.Confirm(request, locks);
+        if (!monitored || result.Status is not (FileStatus.Ok or FileStatus.LockWaiting)) return result.Status.ToNlm4();
+
+        // Meanwhile a notification may have freed the client's other locks, so that the client was forgotten.
+        var (known, _) = await WatchAsync(call, admission, wanted.Client, state);
+        return (known == FileStatus.Ok ? result.Status : known).ToNlm4();
     }
 
     private async ValueTask<(FileStatus Status, int State)> WatchAsync(

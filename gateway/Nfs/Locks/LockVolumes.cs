@@ -28,6 +28,8 @@ internal sealed class LockVolumes(ExportTable exports, GrantCallbacks callbacks,
     /// <summary>Stores the server's state number in a volume, and those of the hosts in their locks.</summary>
     public static async ValueTask<FileStatus> PrepareAsync(FileTree tree)
     {
+        if (tree.IsCopy) return FileStatus.Ok;
+
         var status = (tree.Monitors.State & 1) == 0 ? await tree.Monitors.SetStateAsync(1) : FileStatus.Ok;
         return status == FileStatus.Ok ? await ClientMonitors.NumberLocksAsync(tree.Monitors) : status;
     }
@@ -35,6 +37,9 @@ internal sealed class LockVolumes(ExportTable exports, GrantCallbacks callbacks,
     /// <summary>Adds a prepared volume before its first request.</summary>
     public void Open(FileTree tree)
     {
+        // The hosts and waiting requests in a copy belong to another site, and must get no callback from here.
+        if (tree.IsCopy) return;
+
         var monitors = new ClientMonitors(tree.Monitors, tree.Locks, callbacks, logger);
         SavedWaits.Restore(tree.Locks, callbacks);
         lock (_gate) _volumes = [.. _volumes, monitors];
