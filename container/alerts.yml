@@ -60,6 +60,7 @@ groups:
           summary: "{{ or $labels.instance `etcd` }} has no leader: volumes are served, but cannot fail over"
       - alert: BackupLate
         expr: max by (backup, volume) (nasgate_backup_late) == 1
+        for: 2m
         annotations:
           summary: "the backup {{ $labels.backup }} of {{ $labels.volume }} is late"
       # Only for processes that have a certificate.

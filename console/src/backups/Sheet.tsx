@@ -14,12 +14,13 @@ export const keyFile = "/etc/nasgate/s3";
 const Command = ({ of }: { of: string }) => <pre>{of.split(/( +)/).map((part) => (part.trim() ? <span>{part}</span> : part))}</pre>;
 
 /** All that a restore needs, but the access key: who finds the sheet must not be able to reach the bucket with it. */
-export function Sheet({ backup, recoveryKey }: { backup: Backup; recoveryKey: string }) {
+export function Sheet({ backup, recoveryKey, warning }: { backup: Backup; recoveryKey: string; warning?: string | null }) {
   const { name, location, endpoint, region } = backup;
   const access = { endpoint: endpoint ?? "", region: region ?? "", credentials: isBucket(backup) && keyFile };
   const facts = { Backup: name, Location: location, Endpoint: endpoint, Region: region, Date: moment(Date.now()).slice(0, 10) };
   return (
     <>
+      {warning && <p class="note warning">{warning}</p>}
       <p class="note warning">
         Print this sheet, and keep it in another building. Without the key, nobody can read the backup.
         <span class="remedies">

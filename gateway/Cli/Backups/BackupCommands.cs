@@ -100,6 +100,7 @@ internal sealed class BackupCommands(Verbs verbs)
     {
         var asked = ReadSettings(run, new NewBackup(_place.Read(run.Parse).Location, run.Get(_newName)));
         var added = await run.AskAsync<AddedBackup>($"POST backups", asked);
+        if (added.Warning is { } warning) await Console.Error.WriteLineAsync(PlainText.Of($"Warning: {warning}"));
         run.Report(
             added, $"Added the backup {added.Backup.Name} in {added.Backup.Location}. Its recovery key is:",
             "", $"  {added.RecoveryKey}", "",

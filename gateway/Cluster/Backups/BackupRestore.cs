@@ -47,8 +47,7 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
     public static void RequireEmpty(string data)
     {
         if (File.Exists(data) || Directory.Exists(data) && ListEntries(data).Any())
-            throw new OperationException(
-                ErrorCode.AlreadyExists, $"{data} is not empty: a backup is restored into a new or empty directory");
+            throw new OperationException(ErrorCode.AlreadyExists, $"{data} is not empty: restore into a new or empty directory");
     }
 
     /// <summary>After a failure the directory is empty again.</summary>

@@ -125,15 +125,17 @@ internal sealed class ForcedRecovery(string name, FoundVolume found, VolumeRecor
     {
         var highest = Math.Max(Math.Max(found.Epoch, found.Generation), Math.Max(before?.Epoch ?? 0, before?.ConfigGeneration ?? 0));
         var lease = before?.LeaseMilliseconds ?? ReplicationOptions.DefaultLeaseMilliseconds;
-        return VolumeRecord.Of(found.Id, members, "unknown", lease) with
+        var fresh = VolumeRecord.Of(found.Id, members, "unknown", lease);
+        var kept = before ?? fresh;
+        return fresh with
         {
             Epoch = RecoveryEra.Next(highest),
             ConfigGeneration = RecoveryEra.Next(highest),
-            RestoredBefore = before?.RestoredBefore ?? 0,
-            RestoredLastClass = before?.RestoredLastClass ?? 0,
-            IsAskedFor = before?.IsAskedFor ?? false,
-            WantedMembers = before?.Layout is null ? WantedAfter(members) : null,
-            Layout = before?.Layout is { } layout && request.IsMachine ? Alone(layout) : before?.Layout,
+            RestoredBefore = kept.RestoredBefore,
+            RestoredLastClass = kept.RestoredLastClass,
+            IsAskedFor = kept.IsAskedFor,
+            WantedMembers = kept.Layout is null ? WantedAfter(members) : null,
+            Layout = kept.Layout is { } layout && request.IsMachine ? Alone(layout) : kept.Layout,
         };
     }
 

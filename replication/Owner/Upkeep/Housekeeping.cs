@@ -25,7 +25,10 @@ internal sealed class Housekeeping(
         {
             await AskAllAsync(cancellation);
             if (period % PeriodsPerCheckpoint == 0) TryCheckpoint();
-            slices.Holds.Expire(slices.Space.IsNearlyFull);
+
+            // A little before history is deleted for space, because a lost hold only costs a new goal.
+            var space = slices.Space;
+            slices.Holds.Expire(isSpaceShort: space.AvailableBytes < space.LowBytes + space.LowBytes / 4);
             await slices.SendDiscardsAsync(cancellation);
             await timer.WaitForNextTickAsync(cancellation);
         }

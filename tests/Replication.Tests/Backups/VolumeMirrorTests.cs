@@ -19,7 +19,7 @@ public sealed class VolumeMirrorTests
     {
         (_source, _copy) = (new MemoryTarget(), new MemoryTarget());
         _volume = await BackedUpVolume.StartAsync(_source, ShortChains);
-        _copied = (await Backup.CreateAsync(_copy, BackedUpVolume.Key, Guid.NewGuid(), default)).Of(BackedUpVolume.Id);
+        _copied = (await Backup.CreateAsync(_copy, BackedUpVolume.Key, TestContext.CurrentContext.Random.NextGuid(), default)).Of(BackedUpVolume.Id);
         Restart();
     }
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Gateway.Cluster.Backups;
+using Gateway.Cluster.Extraction;
 using Gateway.Cluster.Records;
 using Gateway.Cluster.Reports;
 using Gateway.FileSystem;
@@ -46,7 +47,7 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
         var backup = await Backup.TryOpenAsync(target, key, cancellation) ?? await CreateAsync(target, key, cancellation);
         entry = entry with { Id = backup.Id, Place = entry.Place.Seal(Site.Seal), Turn = await backup.FindNextTurnAsync(cancellation) };
         await ChangeAsync(known => RequireRoom(known, entry) with { Backups = known.Backups.Add(entry) }, cancellation);
-        return new AddedBackup(Describe(entry), key.Reveal());
+        return new AddedBackup(Describe(entry), key.Reveal(), entry.Place.IsBucket() ? null : WarnOfSameDisk(target.Location));
     }
 
     public async Task ChangeAsync(string name, BackupSettings settings, CancellationToken cancellation)
@@ -141,6 +142,12 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
 
     [GeneratedRegex(@"\A[a-z0-9][a-z0-9_-]{0,31}\z")]
     private static partial Regex NameForm();
+
+    // The mount point of a disk that is not mounted looks like any directory.
+    private string? WarnOfSameDisk(string path) =>
+        LocalFiles.Describe(path).Identity.Device == LocalFiles.Describe(Site.Data).Identity.Device
+        ? $"{path} is on the same file system as the data directory, and would be lost with it. Is its disk mounted?"
+        : null;
 
     // Only the last level is created, so a mistyped mount point is not.
     private void RequireDirectory(string path)

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Gateway.Cli;
 using Gateway.Replication.Backups;
 
 namespace Gateway.Tests.Cli.Backups;
@@ -52,6 +51,7 @@ public sealed class BackupFaultTests : FireFixture
         AssertLine(await FailAsync($"backup add {Disk} --lock 30d"), "takes no");
         AssertLine(await FailAsync("backup sync"), "there is no backup");
         Assert.That(Directory.GetFiles(Outside, "*", SearchOption.AllDirectories).Select(Path.GetFileName), Is.EqualTo((string[])["photo"]));
+        Assert.That(await CallAsync($"backup add {Disk}"), Does.Contain("on the same file system"));
     }
 
     [Test]

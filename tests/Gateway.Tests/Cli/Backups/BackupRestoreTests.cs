@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using Gateway.Cli;
 using Gateway.Protocol.Nfs3;
 using Gateway.Released;
 using Gateway.SmbClient;

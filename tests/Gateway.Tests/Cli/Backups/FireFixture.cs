@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Gateway.Cli;
 using Gateway.Cli.Processes;
 using Gateway.Cluster.Backups;
 using Gateway.EtcdServer;

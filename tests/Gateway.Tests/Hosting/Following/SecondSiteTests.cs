@@ -59,7 +59,7 @@ public sealed class SecondSiteTests : SecondSiteFixture
         using var share = await MountSiteAsync();
         using var session = LogOn();
         var (file, gone) = (Find(share, "f200000"), Find(share, "f100"));
-        var open = session.CreateFile("f200000", Reads, 1, oplock: 0xFF, contexts: Bodies.LeaseContext(Guid.NewGuid(), 3));
+        var open = session.CreateFile("f200000", Reads, 1, oplock: 0xFF, contexts: Bodies.LeaseContext(TestContext.CurrentContext.Random.NextGuid(), 3));
         var watch = session.Send(Smb2Command.ChangeNotify, Bodies.ChangeNotify(session.CreateFile("", 0x1200A9, 1, 1), 0x1F));
         session.AwaitInterim(watch);
 
