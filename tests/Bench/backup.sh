@@ -29,7 +29,7 @@ ask() { "$nasgate" "$@" --data "$data" --http-port "$http_port" >/dev/null; }
 now() { date +%s%3N; }
 url() { echo "nfs://127.0.0.1/files/$2?nfsport=$1&mountport=$1"; }
 own_mebibytes() { awk '/RssAnon/ { print int($2 / 1024) }' "/proc/$1/status"; }
-load() { dotnet "$program" "$1" --target nasgate=127.0.0.1:12060:12060:/files "${@:2}"; }
+load() { dotnet "$program" "$1" --target nasgate=10.76.0.1:12060:12060:/files "${@:2}"; }
 until_true() { SECONDS=0; until "$@"; do ((SECONDS < 1800)) || { echo "bench: waited in vain for $*" >&2; exit 1; }; sleep 0.1; done; }
 
 # timed SERIES COMMAND...
@@ -58,7 +58,7 @@ start_minio() {
 
 start_machines() {
   data=$work/machines/m1 http_port=18090
-  [ -d "$data" ] || owner=$("$(dirname "$0")/machines.sh" "$work/machines" "$nasgate" 127.0.0.1 12060 none $http_port 10.76.0.1)
+  [ -d "$data" ] || owner=$("$(dirname "$0")/machines.sh" "$work/machines" "$nasgate" 10.76.0.1 12060 none $http_port 10.76.0.1)
 }
 
 # up DIRECTORY NFS-PORT HTTP-PORT: sets "started".
@@ -76,8 +76,9 @@ back_up() {
   ask backup sync
 }
 
+save_key() { "$nasgate" backup key --data "$data" --http-port "$http_port" >"$work/key"; }
+
 restore() {
-  "$nasgate" backup key --data "$data" --http-port "$http_port" >"$work/key"
   "$nasgate" backup restore "s3://bench/$1" "${access[@]}" --key-file "$work/key" --data "$work/restored" --nodes 1
   up "$work/restored" 12070 18100
 }
@@ -130,6 +131,7 @@ part_bulk() {
     restic_init "bulk$round"
     timed first-restic restic backup "$work/tree"
 
+    save_key
     timed restore restore_all "bulk$round"
     nfs-cat "$(url 12070 tree/text4)" | cmp - "$work/tree/text4"
     stop "$started"
@@ -178,6 +180,7 @@ part_many() {
   done
 
   timed many back_up many
+  save_key
   restic_init many
   timed many-restic restic backup "$work/tree"
   for ((round = 1; round <= rounds; round++)); do
