@@ -23,8 +23,7 @@ public sealed class Backup
     {
         try
         {
-            return await TryOpenAsync(target, key, cancellation) ?? throw new BackupException(
-                BackupFault.NotFound, $"{target.Location} has no backup: check the location, and that its disk is plugged in and mounted");
+            return await TryOpenAsync(target, key, cancellation) ?? throw await ExplainAbsenceAsync(target, cancellation);
         }
         catch (BackupException error) when (error.Fault is BackupFault.NotFound or BackupFault.Damaged or BackupFault.WrongKey)
         {
@@ -69,6 +68,17 @@ public sealed class Backup
         return highest < uint.MaxValue
             ? highest + 1
             : throw new BackupException(BackupFault.Damaged, $"the backup in {Target.Location} has forged points: use another location");
+    }
+
+    // People remember the disk or the bucket, and not the folder in it.
+    private static async Task<BackupException> ExplainAbsenceAsync(IBackupTarget target, CancellationToken cancellation)
+    {
+        var first = await target.ListAsync("", "", cancellation).FirstOrDefaultAsync(cancellation);
+        var advice = first?.Name.Split('/') is [var folder, _, ..]
+            && await target.GetAsync($"{folder}/{BackupMarker.Name}", 0, 1, cancellation) is not null
+                ? $"there is one in its folder {folder}"
+                : $"check the location{(target is DirectoryTarget ? ", and that its disk is plugged in and mounted" : "")}";
+        return new BackupException(BackupFault.NotFound, $"{target.Location} has no backup: {advice}");
     }
 
     private async Task<List<VolumeBackup>> ListVolumesAsync(int requestsMax, CancellationToken cancellation)

@@ -138,6 +138,7 @@ public sealed class BackupWriter : IDisposable
             var goal = await Goal.ReadAsync(_source, _time, cancellation);
             if (mode != StepMode.Daily && await IsAtRestAsync(goal, cancellation))
             {
+                if (mode == StepMode.Latest) await _points.ConfirmAsync(cancellation);
                 CompleteAt = goal.Time;
                 _packs.Rest();
                 return false;
@@ -249,7 +250,9 @@ public enum StepMode
     /// <summary>It stays with a goal that is not whole, unless later changes take a small share of the link.</summary>
     Usual,
 
-    /// <summary>Somebody waits for the present.</summary>
+    /// <summary>
+    /// Somebody waits for the present, and may then take the disk away. So the target is asked also if nothing has changed.
+    /// </summary>
     Latest,
 
     /// <summary>It also sends what the store has changed by itself.</summary>

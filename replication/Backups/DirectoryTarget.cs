@@ -67,8 +67,11 @@ public sealed class DirectoryTarget(string path) : IBackupTarget
         }
     }
 
-    private BackupException Full(Exception? error = null) =>
-        new(BackupFault.Full, $"{_root} is full: free some space there, or keep the backup for a shorter time", error);
+    private BackupException Full(Exception? error = null) => new(
+        BackupFault.Full,
+        $"{_root} is full, except for up to {(ReserveBytes + Pack.BytesMax) >> 20} MiB that must stay free: make room, use a larger disk, "
+        + "or keep the backup for a shorter time",
+        error);
 
     private void RequireSameDisk()
     {

@@ -96,6 +96,16 @@ internal sealed class PointLog(
         return await backup.ListPointsAsync(id, cancellation).AnyAsync(cancellation) ? throw Superseded() : point;
     }
 
+    /// <summary>Returns if the target still has the tip, and no higher writer.</summary>
+    public async Task ConfirmAsync(CancellationToken cancellation)
+    {
+        var id = Tip!.Id;
+        if (await backup.ReadPointAsync(id, cancellation) is { Point: null })
+            throw BackupException.Damaged(backup.NameOfPoint(id), "is missing or damaged, and is sent again");
+        if (await backup.ListPointsAsync(id, cancellation).AnyAsync(point => point.Id.Writer.IsAbove(writer), cancellation))
+            throw Superseded();
+    }
+
     private async Task MergeAsync(int at, CancellationToken cancellation)
     {
         var objects = new ObjectSizes();

@@ -30,7 +30,7 @@ public sealed class RecoveryKey
             .Replace('O', '0').Replace('I', '1').Replace('L', '1');
         Span<byte> bytes = stackalloc byte[Bytes + ChecksumBytes];
         if (digits.Length != 2 * bytes.Length || Convert.FromHexString(digits, bytes, out _, out _) != OperationStatus.Done)
-            throw new BackupException(BackupFault.WrongKey, "this is not a recovery key: it has 12 groups of 6 digits and letters A to F");
+            throw new BackupException(BackupFault.WrongKey, "this is not a recovery key: give only its 12 groups of 6 digits or letters");
         return CryptographicOperations.FixedTimeEquals(bytes[Bytes..], ChecksumOf(bytes[..Bytes]))
             ? new RecoveryKey(bytes[..Bytes])
             : throw new BackupException(BackupFault.WrongKey, "the recovery key has a typing error: its checksum does not match");

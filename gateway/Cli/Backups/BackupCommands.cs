@@ -35,15 +35,14 @@ internal sealed class BackupCommands(Verbs verbs)
         {
             verbs.Make(
                 "add", "Back up all volumes to a directory or bucket", [_place.Location, _newName, .. Settings, verbs.Json], AddAsync),
-            verbs.Make("list", "List the backups, and how far they are", [verbs.Json], run => run.GatherAsync<BackupReport>(
-                $"GET backups", "name,location,state", backup => [backup.Name, backup.Location, BackupText.StateOf(backup)])),
+            verbs.Make("list", "List the backups, and how far they are", [verbs.Json], ListAsync),
             verbs.Make("show", "Show a backup and its settings", [_name, verbs.Json], ShowAsync),
             verbs.Change("set", "Change the settings of a backup", [_name, .. Settings, _yes], SetAsync, _ => "Changed."),
             verbs.Change("remove", "Stop writing to a backup", [_name], RemoveAsync, _ => "Removed. Nothing at its location was deleted."),
             verbs.Make("key", "Print the recovery key", [verbs.Json], KeyAsync),
-            verbs.Make("sync", "Wait until the backup has all changes", [_name, verbs.Json], SyncAsync),
-            verbs.Make("verify", "Check the backup now", [_name, _all, verbs.Json], VerifyAsync),
-            verbs.Change("resume", "Make a restored site the real one", [_yes], ResumeAsync, _ => "This is the real site now."),
+            verbs.Make("sync", "Wait until the backups have all changes", [_name, verbs.Json], run => ForEachAsync(run, SyncAsync)),
+            verbs.Make("verify", "Check the backups now", [_name, _all, verbs.Json], run => ForEachAsync(run, VerifyAsync)),
+            verbs.Make("resume", "Make a restored site the real one", [_yes, verbs.Json], ResumeAsync),
         };
         foreach (var reader in readers) command.Add(reader);
         return command;
@@ -58,6 +57,32 @@ internal sealed class BackupCommands(Verbs verbs)
     {
         var key = await run.AskAsync<RecoveryKeyReport>($"GET backup-key");
         run.Report(key, key.RecoveryKey);
+    }
+
+    private static async Task<IReadOnlyList<BackupReport>> GatherAsync(Invocation run) =>
+        (await run.AskAsync<Gathered<BackupReport>>($"GET backups")).Items;
+
+    private static async Task<bool> IsRehearsalAsync(Invocation run) =>
+        (await run.AskAsync<StatusReport>($"GET status")).RestoredSite is { IsRehearsal: true };
+
+    private static string ExplainRehearsal(Invocation run) =>
+        $"this site is a rehearsal, which gets its backups back with {run.FormatCommand("backup resume")}";
+
+    private static async Task ListAsync(Invocation run)
+    {
+        await run.GatherAsync<BackupReport>(
+            $"GET backups", "name,location,state", backup => [backup.Name, backup.Location, BackupText.StateOf(backup)]);
+        if (!run.IsJson && await IsRehearsalAsync(run)) await Console.Error.WriteLineAsync($"nasgate: {ExplainRehearsal(run)}");
+    }
+
+    private static async Task SyncAsync(Invocation run, BackupReport backup)
+    {
+        var volumes = new List<BackupProgress>();
+        foreach (var volume in VolumesOf(backup))
+            volumes.Add(await run.AskAsync<BackupProgress>($"POST volumes/{volume}/backups/{backup.Name}/sync"));
+        backup = backup with { Volumes = volumes, UnknownVolumes = [] };
+        run.HasFailed |= volumes.Exists(volume => volume.LostBytes > 0);
+        run.Report(backup, $"{backup.Name}: {BackupText.StateOf(backup)}");
     }
 
     private T ReadSettings<T>(Invocation run, T settings)
@@ -78,16 +103,36 @@ internal sealed class BackupCommands(Verbs verbs)
         });
     }
 
-    private async Task<BackupReport> FindAsync(Invocation run)
+    private async Task<BackupReport> FindAsync(Invocation run) => (await ChooseAsync(run, takesAll: false))[0];
+
+    private async Task<IReadOnlyList<BackupReport>> ChooseAsync(Invocation run, bool takesAll)
     {
-        var (name, all) = (run.Parse.GetValue(_name), (await run.AskAsync<Gathered<BackupReport>>($"GET backups")).Items);
-        if (name is not null) return all.FirstOrDefault(backup => backup.Name == name) ?? throw OperationException.NotFound("backup", name);
-        return all switch
+        var (name, all) = (run.Parse.GetValue(_name), await GatherAsync(run));
+        if (all.Count == 0 && await IsRehearsalAsync(run)) throw OperationException.Conflict(ExplainRehearsal(run));
+        if (name is not null) return [all.FirstOrDefault(one => one.Name == name) ?? throw OperationException.NotFound("backup", name)];
+        if (all.Count == 0)
+            throw new OperationException(ErrorCode.NotFound, $"there is no backup: run {run.FormatCommand("backup add LOCATION")}");
+        return all.Count == 1 || takesAll
+            ? all
+            : throw new SettingException($"name one of the backups: {string.Join(", ", all.Select(backup => backup.Name))}");
+    }
+
+    // A disk that is away does not keep the other backups from their turn. JSON has one result, and so needs one backup.
+    private async Task ForEachAsync(Invocation run, Func<Invocation, BackupReport, Task> work)
+    {
+        var chosen = await ChooseAsync(run, takesAll: !run.IsJson);
+        foreach (var backup in chosen)
         {
-            [var only] => only,
-            [] => throw new OperationException(ErrorCode.NotFound, $"there is no backup: run {run.FormatCommand("backup add LOCATION")}"),
-            _ => throw new SettingException($"name one of the backups: {string.Join(", ", all.Select(backup => backup.Name))}"),
-        };
+            try
+            {
+                await work(run, backup);
+            }
+            catch (OperationException error) when (chosen.Count > 1)
+            {
+                run.HasFailed = true;
+                await Console.Error.WriteLineAsync(PlainText.Of($"nasgate: {backup.Name}: {error.Message}"));
+            }
+        }
     }
 
     private void Confirm(Invocation run, string question)
@@ -124,30 +169,30 @@ internal sealed class BackupCommands(Verbs verbs)
         await run.SendAsync($"PATCH backups/{backup.Name}", settings);
     }
 
-    private async Task RemoveAsync(Invocation run) => await run.SendAsync($"DELETE backups/{(await FindAsync(run)).Name}");
-
-    private async Task SyncAsync(Invocation run)
+    private async Task RemoveAsync(Invocation run)
     {
-        var (backup, volumes) = (await FindAsync(run), new List<BackupProgress>());
-        foreach (var volume in VolumesOf(backup))
-            volumes.Add(await run.AskAsync<BackupProgress>($"POST volumes/{volume}/backups/{backup.Name}/sync"));
-        backup = backup with { Volumes = volumes, UnknownVolumes = [] };
-        run.HasFailed = volumes.Exists(volume => volume.LostBytes > 0);
-        run.Report(backup, $"{backup.Name}: {BackupText.StateOf(backup)}");
+        await run.SendAsync($"DELETE backups/{(await FindAsync(run)).Name}");
+        if (await GatherAsync(run) is []) await Console.Error.WriteLineAsync("Warning: no backup is left.");
     }
 
-    private async Task VerifyAsync(Invocation run)
+    private async Task VerifyAsync(Invocation run, BackupReport backup)
     {
-        var (backup, checks) = (await FindAsync(run), new List<BackupCheckReport>());
+        var checks = new List<BackupCheckReport>();
         foreach (var volume in VolumesOf(backup))
             checks.Add(await run.AskAsync<BackupCheckReport>($"POST volumes/{volume}/backups/{backup.Name}/verify?all={run.Get(_all)}"));
-        run.HasFailed = checks.Exists(check => check.DamagedObjects > 0);
-        run.Report(checks, checks.SelectMany(BackupText.Describe));
+        run.HasFailed |= checks.Exists(check => check.DamagedObjects > 0);
+        run.Report(checks, checks.SelectMany(BackupText.Describe).Prepend($"Backup {backup.Name}:"));
     }
 
-    private Task ResumeAsync(Invocation run)
+    private async Task ResumeAsync(Invocation run)
     {
-        Confirm(run, "This site will take over the backups, the service addresses and the domain account. Is the old site gone for good?");
-        return run.SendAsync($"POST restored-site/resume");
+        const string question =
+            "This site will take over the backups, service addresses and domain account. Is the old site gone for good?";
+        if (await IsRehearsalAsync(run)) Confirm(run, question);
+        else throw OperationException.Conflict("this site was not restored from a backup, or is resumed already");
+
+        await run.SendAsync($"POST restored-site/resume");
+        var backups = (await GatherAsync(run)).Select(backup => $"It continues the backup {backup.Name} in {backup.Location}.");
+        run.Report(new { Done = true }, backups.DefaultIfEmpty("It has no backup.").Prepend("This is the real site now."));
     }
 }

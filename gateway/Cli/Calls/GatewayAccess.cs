@@ -2,6 +2,7 @@ using System.CommandLine;
 using Gateway.Administration.Api.Access;
 using Gateway.Administration.Api.Client;
 using Gateway.Administration.Api.Transport;
+using Gateway.Cluster.Backups;
 using Gateway.Identity.Users;
 using Gateway.Network.Sockets;
 using Gateway.Replication.Links;
@@ -47,6 +48,13 @@ internal sealed class GatewayAccess(CommonSettings common, Func<string, string?>
     public ApiClient OpenLocal(ParseResult parse)
     {
         var place = PlaceOf(parse);
+        if (new RestoreMarks(place.Data).IsRehearsal && IsRealSite(place.HttpPort))
+        {
+            throw new SettingException(
+                $"{place.Data} is a rehearsal, and the gateway on port {place.HttpPort} is not: specify the right --http-port",
+                ErrorCode.Conflict);
+        }
+
         return OpenWithSecret(
             place.Secret, new HostPort("127.0.0.1", place.HttpPort), $"on port {place.HttpPort} of this machine",
             "has another secret: specify --data or --http-port. If it runs an older version, restart it");
@@ -54,6 +62,20 @@ internal sealed class GatewayAccess(CommonSettings common, Func<string, string?>
 
     public ApiClient OpenWithSecret(ParseResult parse, HostPort gateway) =>
         OpenWithSecret(PlaceOf(parse).Secret, gateway, $"at {gateway}", "has another secret");
+
+    private static bool IsRealSite(int port)
+    {
+        try
+        {
+            return UnversionedClient.GetStatusAsync(port, CancellationToken.None).GetAwaiter().GetResult()
+                .RestoredSite?.IsRehearsal != true;
+        }
+        catch (StartException)
+        {
+            // No gateway answers, which the call itself reports.
+            return false;
+        }
+    }
 
     private ApiClient OpenWithSecret(ClusterSecret secret, HostPort gateway, string place, string distrust)
     {

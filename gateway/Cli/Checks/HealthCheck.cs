@@ -4,6 +4,7 @@ using Gateway.Administration.Api.Resources;
 using Gateway.Administration.Operations.Sharing;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Files;
+using Gateway.Cli.Printing;
 using Gateway.Cluster.Alerts;
 using Gateway.Cluster.Reports;
 
@@ -17,12 +18,14 @@ internal static class HealthCheck
         try
         {
             using var api = verbs.Access.OpenLocal(parse);
-            var (health, volumes, alerts, _, _) = await api.AskAsync<Overview>($"GET overview", null, stop);
+            var overview = await api.AskAsync<Overview>($"GET overview", null, stop);
+            var (health, volumes, alerts, _, _) = overview;
             var first = health.State == HealthState.Well
                 ? new Finding(Verdict.Ok, "health", $"{health.Summary}. {health.Reason}")
                 : new Finding(Verdict.Problem, "health", health.Summary, health.Reason);
             Finding[] risks = health.Warning is null ? [] : [new Finding(Verdict.Warning, "exports", health.Warning)];
             return alerts.Select(alert => new Finding(Verdict.Warning, "alert", alert.Summary, alert.Advice)).Prepend(first).Concat(risks)
+                .Concat((overview.Backups ?? []).Select(Describe))
                 .DistinctBy(one => one.Text).Concat(await CheckSharesAsync(api, volumes.Select(volume => volume.Name), stop));
         }
         catch (Exception error) when (Failure.IsOfCall(error))
@@ -63,6 +66,9 @@ internal static class HealthCheck
 
         return findings;
     }
+
+    private static Finding Describe(BackupReport backup) =>
+        new(BackupText.NeedsAttention(backup) ? Verdict.Warning : Verdict.Ok, "backup", $"{backup.Name}: {BackupText.StateOf(backup)}");
 
     private static IEnumerable<Finding> Describe(UnenforcedShare share) =>
     [

@@ -1,3 +1,4 @@
+using Gateway.Cluster.Backups;
 using Gateway.Cluster.Machines;
 using Gateway.Cluster.Machines.Etcd;
 using Gateway.Cluster.Machines.Joining;
@@ -26,6 +27,8 @@ internal static class UpProcess
         var directory = new MachineDirectory(options.Process.DataDirectory);
         if (!directory.IsMember && File.Exists(directory.JoiningFile))
             throw new StartException($"{directory.DataDirectory} has begun to join a cluster: run nasgate join again to finish");
+        if (new RestoreMarks(directory.DataDirectory).IsUnfinished)
+            throw new StartException($"a restore into {directory.DataDirectory} has not ended: wait, or empty it and restore again");
         if (LostMachineFile.Describe(directory) is { } loss) throw new StartException($"{loss}: {LostMachineFile.Advice}");
 
         using var log = ProcessLog.Open(options.Process);

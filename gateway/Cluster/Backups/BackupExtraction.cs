@@ -22,7 +22,15 @@ internal sealed class BackupExtraction(Backup backup, PointChoice choice, string
     {
         TargetDirectory.Check(_target, backup.Target is DirectoryTarget ? [backup.Target.Location] : []);
         var (search, point) = await FindAsync(stop);
-        return await Extractor.GuardAsync(backup.Target.Location, _target, () => CopyAsync(search, point, stop));
+        try
+        {
+            return await Extractor.GuardAsync(backup.Target.Location, _target, () => CopyAsync(search, point, stop));
+        }
+        catch (OperationException error) when (error.Code == ErrorCode.NotFound && path is not null)
+        {
+            throw new OperationException(
+                error.Code, $"{error.Message}: for a deleted file, give --at a time before. Write the path with / and in its exact case");
+        }
     }
 
     private async Task<(PointSearch Search, FoundPoint Point)> FindAsync(CancellationToken stop)

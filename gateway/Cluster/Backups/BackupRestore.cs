@@ -69,7 +69,8 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
                 else entry.Delete();
             }
 
-            if (error is NodeStartException or LmdbException) throw new StartException(error.Message, error);
+            if (error is NodeStartException or LmdbException or DiskException)
+                throw new StartException($"cannot restore into {data}: {error.Message}", error);
             throw;
         }
         finally
@@ -81,9 +82,9 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
     private static IEnumerable<FileSystemInfo> ListEntries(string data) =>
         new DirectoryInfo(data).EnumerateFileSystemInfos().Where(entry => entry.Name is not ("lost+found" or DirectoryLock.FileName));
 
-    // The secret comes last, so that `up` refuses the directory of a restore that was killed.
     private async Task<RestoreReport> WriteAsync(List<PointSearch> searches, CancellationToken stop)
     {
+        new RestoreMarks(data).Begin();
         var secret = HasNewSecret ? RandomNumberGenerator.GetBytes(searches[0].Head.Secret.Length) : searches[0].Head.Secret;
         var (former, cluster) = (ClusterSecret.FromKey(searches[0].Head.Secret), ClusterSecret.FromKey(secret));
         foreach (var search in searches)
@@ -106,6 +107,7 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
         // So `up` needs no --nodes, which the settings of a service would lack.
         if (Nodes != UsualNodes) KeptNodes.Write(data, [.. MachineNode.Slots.Take(Nodes)]);
         SharedSecret.Save(CommonSettings.OwnSecretFile(data), secret);
+        new RestoreMarks(data).Finish();
         _warnings.AddRange(FindWarnings(values));
         return new RestoreReport(
             data, [.. _volumes.Select(one => new RestoredPoint(one.Name, one.Point.Time, one.Point.Content.IsWhole()))], _warnings);

@@ -176,6 +176,8 @@ internal sealed class BackupRun : IAsyncDisposable
 
     private void Fail(Exception error)
     {
+        // If no writer can start, that is the whole problem.
+        if (_session is null) _progress = _progress with { CheckProblem = null };
         _session?.Dispose();
         _session = null;
         if (error is BackupException && error.Message != _progress.Problem)

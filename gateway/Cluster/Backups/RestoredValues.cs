@@ -64,12 +64,13 @@ internal sealed class RestoredValues(SavedRecords? saved, Guid former, ClusterSe
             .Aggregate(values, (all, closed) => all.With(closed.Key, closed.Json));
     }
 
-    // The disk may be mounted elsewhere now, or be a copy. Each backup is taken over when it is first reached.
+    // The disk may be mounted elsewhere now, or be a copy. But a mirror does not replace its bucket, which is the one with locks and in
+    // another building. Each backup is taken over when it is first reached.
     private BackupsRecord BackupsOf(ControlValues values, Guid id, BackupPlace place, RecoveryKey key, DateTimeOffset now)
     {
         var record = BackupsRecord.Read(values.Find(ControlKeys.Backups));
         var backups = record.Backups.Exists(one => one.Id == id)
-            ? record.Change(id, one => one with { Place = place.Seal(_seal), LockSeconds = place.IsBucket() ? one.LockSeconds : 0 }).Backups
+            ? record.Change(id, one => one.Place.IsBucket() && !place.IsBucket() ? one : one with { Place = place.Seal(_seal) }).Backups
             : record.Backups.Add(new BackupEntry($"restored-{id:N}"[..17], id, place.Seal(_seal), now));
         return new BackupsRecord
         {

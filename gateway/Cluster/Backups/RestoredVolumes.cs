@@ -17,6 +17,7 @@ internal sealed class RestoredVolumes : IAsyncDisposable
     private readonly ConcurrentDictionary<Guid, RestoredContent> _contents = new();
     private readonly ConcurrentDictionary<string, OwnedVolume> _served = new();
     private volatile RestoredRecord? _record;
+    private volatile bool _hasLearned;
 
     /// <summary>The record whose finished volumes were closed last. Only the loop uses it.</summary>
     private RestoredRecord? _tidied;
@@ -30,7 +31,7 @@ internal sealed class RestoredVolumes : IAsyncDisposable
     }
 
     /// <summary>The site was restored, and not resumed.</summary>
-    public bool IsRehearsal => _record?.Withheld is not null;
+    public bool IsRehearsal => _hasLearned ? _record?.Withheld is not null : new RestoreMarks(_site.Data).IsRehearsal;
 
     /// <summary>The volumes that are served here and still need their backup, each with the reason if it cannot be read.</summary>
     public IEnumerable<(string Volume, string? Problem)> Filling =>
@@ -57,6 +58,7 @@ internal sealed class RestoredVolumes : IAsyncDisposable
         _record = view.Values.GetValueOrDefault(ControlKeys.Restored) is { } value
             ? ClusterJson.Read(ControlKeys.Restored, value, ClusterJson.TypeWithDefaults<RestoredRecord>())
             : null;
+        _hasLearned = true;
         _loop.Wake();
         return Task.CompletedTask;
     }
@@ -71,6 +73,7 @@ internal sealed class RestoredVolumes : IAsyncDisposable
         }
 
         _tidied = record;
+        if (record?.Withheld is null) new RestoreMarks(_site.Data).Resume();
         if (record is null or { Volumes.IsEmpty: true }) return Timeout.InfiniteTimeSpan;
         foreach (var (name, volume) in _served)
         {

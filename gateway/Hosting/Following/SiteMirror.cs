@@ -17,6 +17,9 @@ internal sealed class SiteMirror
 
     public Backup Copy { get; }
 
+    /// <summary>Not null once the source is known to be another backup than the mirror has.</summary>
+    public BackupException? Mismatch { get; private set; }
+
     /// <exception cref="BackupException">The directory is new and the source cannot be read, or it has another key.</exception>
     /// <exception cref="OperationException">The directory has something else.</exception>
     public static async Task<SiteMirror> OpenAsync(SecondSiteOptions options, ILogger logger, CancellationToken stop)
@@ -26,6 +29,12 @@ internal sealed class SiteMirror
         {
             if (await target.ListAsync("", "", stop).AnyAsync(stop))
                 throw new OperationException(ErrorCode.AlreadyExists, $"{target.Location} is not empty, and has no backup: name another");
+            if (!Directory.Exists(Path.GetDirectoryName(target.Location)))
+            {
+                throw new OperationException(
+                    ErrorCode.NotFound, $"the directory above {target.Location} does not exist: mount the disk first");
+            }
+
             var source = await OpenSourceAsync(options, stop);
             LinuxDisk.MakeDirectory(target.Location);
             copy = await Backup.CreateAsync(target, options.Key, source.Id, stop);
@@ -71,5 +80,6 @@ internal sealed class SiteMirror
 
     private Backup RequireSame(Backup source) => source.Id == Copy.Id
         ? source
-        : throw new BackupException(BackupFault.Superseded, $"{Copy.Target.Location} has another backup, and stays as it is");
+        : throw (Mismatch = new(
+            BackupFault.Superseded, $"{Copy.Target.Location} has another backup, and stays as it is: name another --mirror"));
 }

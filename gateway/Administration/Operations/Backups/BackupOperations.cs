@@ -44,7 +44,7 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
         var sealedKey = Site.Seal.SealSetting(RecoveryKey.Create().Reveal());
         var key = KeyOf(await _record.ChangeAsync(
             known => known?.RecoveryKey is null ? new BackupsRecord { RecoveryKey = sealedKey } : known, cancellation));
-        var backup = await Backup.TryOpenAsync(target, key, cancellation) ?? await CreateAsync(target, key, cancellation);
+        var backup = await TryOpenOwnAsync(target, key, cancellation) ?? await CreateAsync(target, key, cancellation);
         entry = entry with { Id = backup.Id, Place = entry.Place.Seal(Site.Seal), Turn = await backup.FindNextTurnAsync(cancellation) };
         await ChangeAsync(known => RequireRoom(known, entry) with { Backups = known.Backups.Add(entry) }, cancellation);
         return new AddedBackup(Describe(entry), key.Reveal(), entry.Place.IsBucket() ? null : WarnOfSameDisk(target.Location));
@@ -98,6 +98,7 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
     {
         if (!await Rehearsals.ResumeAsync(gateway.Control, cancellation))
             throw OperationException.Conflict("this site was not restored from a backup, or is resumed already");
+        new RestoreMarks(Site.Data).Resume();
         await Keeper.ReadAsync(cancellation);
     }
 
@@ -124,12 +125,32 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
     private static BackupsRecord RequireRoom(BackupsRecord record, BackupEntry added)
     {
         if (record.Backups.Find(backup => backup.Id == added.Id) is { } same)
-            throw OperationException.Conflict($"{added.Place} has the backup {same.Name}, or a copy of it", "remove that one first");
+        {
+            throw OperationException.Conflict(
+                $"{added.Place} has the backup {same.Name}, or a copy of it", "name a new place, or remove that one first");
+        }
+
         if (record.Backups.Exists(backup => backup.Name == added.Name))
-            throw OperationException.AlreadyExists("backup", added.Name, "give the new one another --name");
+        {
+            throw OperationException.AlreadyExists(
+                "backup", added.Name, $"change it with nasgate backup set {added.Name}, or give another --name");
+        }
+
         return record.Backups.Count < BackupsRecord.BackupsMax
             ? record
             : throw OperationException.LimitExceeded(BackupsRecord.BackupsMax, "backups");
+    }
+
+    private static async Task<Backup?> TryOpenOwnAsync(IBackupTarget target, RecoveryKey key, CancellationToken cancellation)
+    {
+        try
+        {
+            return await Backup.TryOpenAsync(target, key, cancellation);
+        }
+        catch (BackupException error) when (error.Fault == BackupFault.WrongKey)
+        {
+            throw OperationException.Conflict(error.Message, "name a new place, or bring that backup back with nasgate backup restore");
+        }
     }
 
     // The cleaning deletes only names of its own, but a mistyped location should not get a marker among other files.

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Gateway.Cluster.Backups;
 using Gateway.Replication.Backups;
 
 namespace Gateway.Tests.Cli.Backups;
@@ -37,6 +38,37 @@ public sealed class BackupFaultTests : FireFixture
         AssertLine(await ReadAsync("restore", code: ExitCode.Failure), "has no backup");
         Assert.That(ListFiles(), Is.Empty);
         Assert.That(Place, Does.Not.Exist);
+
+        Directory.CreateDirectory(Place);
+        Directory.Move(Disk, Path.Join(Place, "usb"));
+        AssertLine(await ReadAsync("restore", code: ExitCode.Failure), "in its folder usb");
+    }
+
+    [Test]
+    public async Task A_data_directory_is_no_cache_and_that_of_a_killed_restore_does_not_start()
+    {
+        await BackUpFilesAsync();
+        AssertLine(await ReadAsync("serve", code: ExitCode.Usage), "data directory of a gateway");
+
+        new RestoreMarks(Data).Begin();
+        AssertLine(await RunAsync(ExitCode.Usage, $"up --nfs-port {NfsPort} --http-port {HttpPort}"), "has not ended");
+    }
+
+    [Test]
+    public async Task The_mirror_of_another_backup_or_on_a_missing_disk_is_refused()
+    {
+        var other = Path.Join(Outside, "other");
+        await using (await StartAsync())
+        {
+            await AddBackupAsync();
+            await CallAsync($"backup add {other}");
+            await CallAsync("backup sync");
+        }
+
+        Burn();
+        var ports = $"--nfs-port {NfsPort} --smb-port none --portmap false";
+        Assert.That(await ReadAsync("serve", $"{ports} --mirror {other}", ExitCode.Failure), Does.Contain("has another backup"));
+        Assert.That(await ReadAsync("serve", $"{ports} --mirror {Outside}/unmounted/mirror", ExitCode.Failure), Does.Contain("mount the disk"));
     }
 
     [Test]
@@ -63,6 +95,7 @@ public sealed class BackupFaultTests : FireFixture
             await CallAsync("backup sync");
             Directory.Move(Disk, $"{Disk}.away");
             Directory.CreateDirectory(Disk);
+            AssertLine(await FailAsync("backup sync"), "plugged in");
             await WriteFilesAsync();
 
             AssertLine(await FailAsync("backup sync"), "plugged in");
@@ -93,7 +126,7 @@ public sealed class BackupFaultTests : FireFixture
             await AddBackupAsync("--name odd");
             await PutAsync("/week", "odd");
             await CallAsync("backup sync odd");
-            AssertLine(await FailAsync("backup sync even"), "plugged in");
+            Assert.That(await FailAsync("backup sync"), Does.Match("even: .*plugged in").And.Contain("odd: complete"));
         }
 
         foreach (var (disk, week) in new[] { (Disk, "odd"), ($"{Disk}.even", "even") })

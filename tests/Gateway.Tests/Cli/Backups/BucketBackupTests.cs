@@ -1,5 +1,6 @@
 using Amazon.S3.Model;
 using Gateway.Cluster.Backups;
+using Gateway.Replication.Backups;
 using Gateway.Tests.Cluster.Backups;
 
 namespace Gateway.Tests.Cli.Backups;
@@ -60,6 +61,27 @@ public sealed class BucketBackupTests : FireFixture
         await CompareFilesAsync();
         await CallAsync("backup resume --yes");
         await CallAsync("backup sync");
+    }
+
+    [Test]
+    public async Task A_site_from_a_copy_in_a_directory_continues_the_bucket_with_its_lock()
+    {
+        await using var server = await S3Server.StartMinioAsync();
+        var bucket = await server.CreateBucketAsync(hasLocks: true);
+        await UseAsync(bucket);
+        await BackUpFilesAsync("--lock 30d");
+        using (var target = new S3Target(bucket, null, TimeProvider.System))
+        {
+            await foreach (var (name, bytes) in target.ListAsync("", "", default))
+                await new DirectoryTarget(Disk).PutAsync(name, await target.GetAsync(name, 0, (int)bytes + 1, default), default);
+        }
+
+        Burn();
+        Place = Disk;
+        await ReadAsync("restore");
+        await using var restored = await StartAsync();
+        Assert.That(await CallAsync("backup resume --yes"), Does.Contain($"s3://{bucket.Bucket}"));
+        Assert.That(await CallAsync("backup sync"), Does.Contain("locked for 30 days"));
     }
 
     private async Task UseAsync(S3Place bucket)

@@ -38,6 +38,7 @@ public sealed class RehearsalTests : FireFixture
 
         Assert.That(await CallAsync("setting list"), Does.Not.Contain("127.0.0.1"));
         Assert.That(await FailAsync($"backup add {Outside}/other"), Does.Contain("rehearsal"));
+        Assert.That(await FailAsync("backup sync"), Does.Contain("rehearsal"));
         Assert.That(await FailAsync("backup resume", ExitCode.Usage), Does.Contain("nothing was changed"));
         Assert.That(receiver.Pending(), Is.False);
         Assert.That(Describe(), Is.EqualTo(objects));
@@ -57,6 +58,7 @@ public sealed class RehearsalTests : FireFixture
         await CallAsync("backup sync");
         await using var second = await RehearseAsync(data, port);
 
+        Assert.That(await RunAsync(ExitCode.Usage, $"file mkdir /wrong --http-port {HttpPort}", data: data), Does.Contain("is a rehearsal"));
         await WriteFilesAsync();
         await CallAsync("backup sync");
 

@@ -131,7 +131,7 @@ public sealed class ClusterImportTests
     [TestCase("volumes/more", "{}", "volumeId")]
     [TestCase("volumes/more", "{\"volumeId\":{}}", "$.volumeId")]
     [TestCase("volumes/more", "{\"volumeId\":\"\\ud800\"}", "surrogate")]
-    [TestCase("cluster", "{\"format\":9,\"cluster\":\"00112233-4455-6677-8899-aabbccddeeff\"}", "this version of nasgate")]
+    [TestCase("cluster", "{\"format\":99,\"cluster\":\"00112233-4455-6677-8899-aabbccddeeff\"}", "this version of nasgate")]
     [TestCase("cluster", "{\"format\":1,\"cluster\":\"6f1d7a35-4fd0-4b8c-bc60-0b6f1f0a6c01\"}", "belongs to cluster 6f1d7a35")]
     [TestCase("exports", "{\"exports\":[{\"path\":\"a\"}]}", "'a'")]
     [TestCase("shares", "{\"shares\":[{\"name\":\"a\"},{\"name\":\"A\"}]}", "two shares")]
