@@ -12,7 +12,7 @@ namespace Gateway.Tests.Cluster.Backups;
 /// <summary>What real servers do not do on request.</summary>
 internal sealed class S3FaultTests
 {
-    private S3Mock _mock;
+    private S3Mock _mock = null!;
 
     private S3Target Target => _mock.Target;
 

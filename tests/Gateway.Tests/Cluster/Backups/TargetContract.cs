@@ -12,9 +12,9 @@ internal abstract class TargetContract(Func<Task<S3Server>> start, bool hasLocks
 
     protected S3Server Server => _server!;
 
-    protected S3Place Place { get; private set; }
+    protected S3Place Place { get; private set; } = null!;
 
-    protected S3Target Target { get; private set; }
+    protected S3Target Target { get; private set; } = null!;
 
     [OneTimeSetUp]
     public async Task StartAsync() => _server = await start();

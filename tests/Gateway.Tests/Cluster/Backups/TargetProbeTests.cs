@@ -5,7 +5,7 @@ namespace Gateway.Tests.Cluster.Backups;
 
 internal sealed class TargetProbeTests
 {
-    private string _directory;
+    private string _directory = "";
 
     [SetUp]
     public void Create() => _directory = Directory.CreateTempSubdirectory("probe-").FullName;
