@@ -133,8 +133,7 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
 
     // A backup keeps the folder of a deleted volume. The records of a volume that was written later do not have it.
     private bool IsDeleted(PointSearch search) =>
-        _volumes.Exists(one => one.Name == search.Head.Volume)
-        || _saved is not null && _saved.Values.RecordOf(search.Backup.Volume) is null && search.Head.Time < _saved.SavedAt;
+        _volumes.Exists(one => one.Name == search.Head.Volume) || _saved?.ShowsDeletion(search.Backup.Volume, search.Head.Time) == true;
 
     private async Task RestoreAsync(PointSearch search, FoundPoint point, ClusterSecret former, Guid cluster, CancellationToken stop)
     {

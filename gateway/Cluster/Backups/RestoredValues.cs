@@ -59,9 +59,7 @@ internal sealed class RestoredValues(SavedRecords? saved, Guid former, ClusterSe
         var restored = saved is null ? null : saved with { Values = saved.Values.Where(IsRestored), IsPartial = HasNewSecret };
         var plan = new RecoveryPlan(new RecoveryRequest(), ControlValues.None, [], [], restored);
         var values = new RecoveredValues(plan, secret.Cluster, HasNewSecret ? former : null).Settings();
-        var view = new ControlView(values.All.Keys.ToDictionary(key => key, key => values.Find(key)!));
-        return ClosedAccess.For(Closed, [.. volumes.Select(one => one.Name).Except(Closed)], view)
-            .Aggregate(values, (all, closed) => all.With(closed.Key, closed.Json));
+        return values.With(ClosedAccess.For(Closed, [.. volumes.Select(one => one.Name).Except(Closed)], values));
     }
 
     // The disk may be mounted elsewhere now, or be a copy. But a mirror does not replace its bucket, which is the one with locks and in

@@ -16,19 +16,16 @@ internal static class ClosedAccess
     /// <param name="known">The other volumes. They keep what the control plane gives them.</param>
     /// <param name="present">All values of the control plane.</param>
     /// <exception cref="StartException">The present exports or shares cannot be read.</exception>
-    public static List<(string Key, string Json)> For(IReadOnlyList<string> added, IReadOnlyList<string> known, ControlView present)
+    public static ControlValues For(IReadOnlyList<string> added, IReadOnlyList<string> known, ControlValues present)
     {
-        if (added.Count == 0) return [];
+        if (added.Count == 0) return ControlValues.None;
 
-        List<(string, string)> values =
-        [
-            (ExportsRecord.Key, SharingRecords.Write(Exports(added, known, present.Values.GetValueOrDefault(ExportsRecord.Key)))),
-            (SharesRecord.Key, SharingRecords.Write(Shares(added, known, present.Values.GetValueOrDefault(SharesRecord.Key)))),
-        ];
+        var values = ControlValues.None
+            .With(ExportsRecord.Key, SharingRecords.Write(Exports(added, known, present.Find(ExportsRecord.Key))))
+            .With(SharesRecord.Key, SharingRecords.Write(Shares(added, known, present.Find(SharesRecord.Key))));
 
         // Files still name the lost users and groups. New ones must not get their ids by chance.
-        if (!present.Values.ContainsKey(RetiredIds.Key)) values.Add((RetiredIds.Key, RetiredIds.AfterLoss().Format()));
-        return values;
+        return present.All.ContainsKey(RetiredIds.Key) ? values : values.With(RetiredIds.Key, RetiredIds.AfterLoss().Format());
     }
 
     private static List<ExportOptions> Exports(IReadOnlyList<string> added, IReadOnlyList<string> known, ControlValue? value)

@@ -34,9 +34,7 @@ internal sealed class RecoveredValues(RecoveryPlan plan, Guid cluster, Guid? for
         var values = Restorable().With(Pinned);
         if (formerCluster is { } former) values = WithNewSecret(values, former);
 
-        var merged = plan.Present.With(values);
-        var view = new ControlView(merged.All.Keys.ToDictionary(key => key, key => merged.Find(key)!));
-        return ClosedAccess.For(plan.Closed, Others(), view).Aggregate(values, (all, closed) => all.With(closed.Key, closed.Json));
+        return values.With(ClosedAccess.For(plan.Closed, Others(), plan.Present.With(values)));
     }
 
     /// <summary>

@@ -30,6 +30,10 @@ internal sealed record SavedRecords(DateTimeOffset SavedAt, ControlValues Values
     public bool HasSameContentAs(SavedRecords other) =>
         JsonNode.DeepEquals(Values.ToJson(), other.Values.ToJson()) && JsonNode.DeepEquals(Configured.ToJson(), other.Configured.ToJson());
 
+    /// <summary>The volume was deleted after that time. Records without any volume are those that could not be read.</summary>
+    public bool ShowsDeletion(Guid volume, DateTimeOffset existedAt) =>
+        Values.Volumes.Count > 0 && Values.RecordOf(volume) is null && existedAt < SavedAt;
+
     // Takes out what changes with every takeover. Returns false for a volume that never had an owner, and so has no data.
     private static bool WithoutOwner(JsonNode value)
     {

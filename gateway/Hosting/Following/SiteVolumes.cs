@@ -98,9 +98,7 @@ internal sealed class SiteVolumes(Backup backup, ClusterSecret secret, SecondSit
 
     private string DirectoryOf(Guid volume) => Path.Join(options.CacheDirectory, $"{volume:D}");
 
-    // Records without any volume are those that could not be read.
-    private bool IsDeleted(Guid volume, BackupPoint last) =>
-        Records is { Values.Volumes.Count: > 0 } records && records.Values.RecordOf(volume) is null && last.Time < records.SavedAt;
+    private bool IsDeleted(Guid volume, BackupPoint last) => Records?.ShowsDeletion(volume, last.Time) == true;
 
     private void Forget(Guid volume)
     {
