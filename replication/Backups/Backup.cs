@@ -70,6 +70,19 @@ public sealed class Backup
             : throw new BackupException(BackupFault.Damaged, $"the backup in {Target.Location} has forged points: use another location");
     }
 
+    /// <summary>That of the point which was written last; null if there is none.</summary>
+    public async Task<RetentionPolicy?> FindRetentionAsync(CancellationToken cancellation)
+    {
+        var tips = new List<BackupPoint>();
+        foreach (var volume in await ListVolumesAsync(cancellation))
+        {
+            var listed = await volume.ListPointsAsync(null, cancellation).Select(point => point.Id).ToListAsync(cancellation);
+            if (await StoredChain.FindTipAsync(volume, listed, cancellation) is { Point: { } tip }) tips.Add(tip);
+        }
+
+        return tips.MaxBy(tip => (tip.Id.Writer.Turn, tip.WrittenAt))?.Retention;
+    }
+
     // People remember the disk or the bucket, and not the folder in it.
     private static async Task<BackupException> ExplainAbsenceAsync(IBackupTarget target, CancellationToken cancellation)
     {

@@ -3,11 +3,8 @@ namespace Gateway.Replication.Backups;
 /// <summary>What a backup keeps, and the sizes that tests make smaller.</summary>
 public sealed record BackupOptions
 {
-    /// <summary>How long a chain stays after a later one has become whole.</summary>
-    public TimeSpan Keep { get; init; } = TimeSpan.FromDays(30);
-
-    /// <summary>The first whole points of so many months stay too.</summary>
-    public int Months { get; init; }
+    /// <summary>The backup may keep more: see <see cref="RetentionPolicy.Continue"/>.</summary>
+    public RetentionPolicy Retention { get; init; } = RetentionPolicy.Default;
 
     /// <summary>Limits what is sent; null for no limit.</summary>
     public RateLimit? Rate { get; init; }

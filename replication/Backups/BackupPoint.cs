@@ -55,6 +55,9 @@ public sealed record BackupPoint
 
     public required UpkeepTimes Upkeep { get; init; }
 
+    /// <summary>By which <see cref="Kept"/> was chosen. Null in the points of a writer that did not store it.</summary>
+    public RetentionPolicy? Retention { get; init; }
+
     internal ObjectId Id => Chain.Last;
 
     /// <summary>
@@ -68,7 +71,7 @@ public sealed record BackupPoint
     private bool HasPossibleNumbers =>
         Journal.Concat(Catalog).All(place => place.IsPossible) && Packs.All(pack => pack.Bytes is > 0 and <= Pack.BytesMax)
         && AreAmounts(Age, Content.MissingBaseBytes, Content.MissingBytes, Content.LaterBytes, Content.LostBytes)
-        && AreTimes(Time, WrittenAt, Upkeep.Checked, Upkeep.Rebuilt, Upkeep.LockedUntil);
+        && AreTimes(Time, WrittenAt, Upkeep.Checked, Upkeep.Rebuilt, Upkeep.LockedUntil) && Retention is not { IsPossible: false };
 
     /// <summary>Only the id, because the members include the secret.</summary>
     public override string ToString() => Id.ToString();

@@ -67,6 +67,9 @@ public sealed class BackupWriter : IDisposable
     /// <summary>Goes into the next point.</summary>
     public UpkeepTimes Upkeep { get => _points.Upkeep; set => _points.Upkeep = value; }
 
+    /// <summary>Once it has started: that of the options, or more if the backup keeps more.</summary>
+    public RetentionPolicy Retention => _points.Policy;
+
     public async Task StartAsync(CancellationToken cancellation)
     {
         _base = await _points.StartAsync(cancellation) is { } manifest ? new ChainStart(manifest) : null;

@@ -12,6 +12,7 @@ internal sealed class PointLog(
     VolumeBackup backup, WriterId writer, Catalog catalog, PackWriter packs, BackupOptions options, TimeProvider time)
 {
     private List<BackupChain> _kept = [];
+    private BackupOptions _options = options;
     private long _startAge;
     private long _startedAt;
 
@@ -22,6 +23,8 @@ internal sealed class PointLog(
     public bool IsTipDamaged { get; private set; }
 
     public UpkeepTimes Upkeep { get; set; }
+
+    public RetentionPolicy Policy => _options.Retention;
 
     public long Age => _startAge + (long)time.GetElapsedTime(_startedAt).TotalSeconds;
 
@@ -43,8 +46,9 @@ internal sealed class PointLog(
         catalog.Revert(cancellation);
         IsTipDamaged = await chain.LoadCatalogAsync(catalog, cancellation) is not null || chain.Base is null;
         (Tip, Upkeep, _kept) = (tip, tip.Upkeep, [.. tip.Kept]);
+        _options = _options with { Retention = Policy.Continue(tip.Retention) };
         _startedAt = time.GetTimestamp();
-        _startAge = tip.Age + (long)Math.Clamp((time.GetUtcNow() - tip.WrittenAt).TotalSeconds, 0, options.ClockStepMax.TotalSeconds);
+        _startAge = tip.Age + (long)Math.Clamp((time.GetUtcNow() - tip.WrittenAt).TotalSeconds, 0, _options.ClockStepMax.TotalSeconds);
         return IsTipDamaged ? null : chain.Base;
     }
 
@@ -53,7 +57,7 @@ internal sealed class PointLog(
     {
         if (Tip is null) return;
         var summary = IsTipDamaged ? null : await ChainSummary.WriteAsync(catalog.Objects, packs, cancellation);
-        if (Retention.FindMerge(_kept, options) is { } at) await MergeAsync(at, cancellation);
+        if (Retention.FindMerge(_kept, _options) is { } at) await MergeAsync(at, cancellation);
         _kept.Add(Tip.Chain with { Summary = summary });
         (Tip, IsTipDamaged) = (null, false);
     }
@@ -71,7 +75,7 @@ internal sealed class PointLog(
             JournalBytes = chain.JournalBytes + draft.JournalBytes,
             ChangedAge = chain.ChangedAge ?? (draft.ChangesSlices ? age : null),
         };
-        _kept = Retention.Apply(_kept, chain, draft.Content.IsWhole(), age, options);
+        _kept = Retention.Apply(_kept, chain, draft.Content.IsWhole(), age, _options);
         var point = new BackupPoint
         {
             Format = BackupPoint.FormatNow,
@@ -91,6 +95,7 @@ internal sealed class PointLog(
             WrittenAt = time.GetUtcNow(),
             Age = age,
             Upkeep = Upkeep,
+            Retention = Policy,
         };
         catalog.Reach(Tip = point, await backup.PutPointAsync(point, cancellation));
         return await backup.ListPointsAsync(id, cancellation).AnyAsync(cancellation) ? throw Superseded() : point;

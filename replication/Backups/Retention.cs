@@ -29,7 +29,7 @@ internal static class Retention
 
         bool IsOld(BackupChain chain) =>
             (options.Rules.ExpiresBySuccessor ? chain.ReplacedAge : chain.ChangedAge) is { } since
-            && age - since > options.Keep.TotalSeconds;
+            && age - since > options.Retention.KeepSeconds;
     }
 
     /// <summary>The first of two neighbours that are to be kept as one; null while the list is short enough.</summary>
@@ -58,5 +58,5 @@ internal static class Retention
 
     // By count, so a jump of the clock costs one month at most.
     private static HashSet<ObjectId> FindMonthly(IEnumerable<BackupChain> chains, BackupOptions options) =>
-        [.. chains.Where(chain => chain.Month != 0).TakeLast(options.Months).Select(chain => chain.First)];
+        [.. chains.Where(chain => chain.Month != 0).TakeLast(options.Retention.Months).Select(chain => chain.First)];
 }

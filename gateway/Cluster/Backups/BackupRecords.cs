@@ -37,9 +37,13 @@ internal sealed record BackupEntry(string Name, Guid Id, BackupPlace Place, Date
     /// <summary>Null until the place has been reached after <c>resume</c>.</summary>
     public uint? Turn { get; init; }
 
-    public long KeepSeconds { get; init; } = 30 * TimeSpan.SecondsPerDay;
+    public long KeepSeconds { get; init; } = RetentionPolicy.Default.KeepSeconds;
 
     public int Months { get; init; }
+
+    public long KeepCuts { get; init; }
+
+    public long MonthCuts { get; init; }
 
     /// <summary>0 for no locks.</summary>
     public long LockSeconds { get; init; }
@@ -49,6 +53,16 @@ internal sealed record BackupEntry(string Name, Guid Id, BackupPlace Place, Date
 
     /// <summary>Null for an hour, or for eight days in a directory, whose disk may be away for a week.</summary>
     public long? WarnAfterSeconds { get; init; }
+
+    public RetentionPolicy Retention() => new(KeepSeconds, Months, KeepCuts, MonthCuts);
+
+    public BackupEntry With(RetentionPolicy retention) => this with
+    {
+        KeepSeconds = retention.KeepSeconds,
+        Months = retention.Months,
+        KeepCuts = retention.KeepCuts,
+        MonthCuts = retention.MonthCuts,
+    };
 
     public TimeSpan? LockFor() => LockSeconds == 0 ? null : TimeSpan.FromSeconds(LockSeconds);
 

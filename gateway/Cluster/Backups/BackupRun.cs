@@ -18,6 +18,10 @@ internal sealed class BackupRun : IAsyncDisposable
     private readonly BackgroundLoop _loop;
     private readonly CheckSchedule _checks;
     private readonly List<(DateTimeOffset At, TaskCompletionSource Done)> _syncs = [];
+
+    /// <summary>Also ends the requests that come too late. It has no timer, so it needs no disposal.</summary>
+    private readonly CancellationTokenSource _ended = new();
+
     private volatile BackupProgress _progress;
     private IBackupTarget? _target;
     private BackupSession? _session;
@@ -47,21 +51,21 @@ internal sealed class BackupRun : IAsyncDisposable
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_syncs) _syncs.Add((_task.Site.Time.GetUtcNow(), done));
         _loop.Wake();
-        return done.Task;
+        return done.Task.WaitAsync(_ended.Token);
     }
 
     public Task<CheckOutcome> CheckAsync(CheckDepth depth)
     {
         var checking = _checks.Request(depth);
         _loop.Wake();
-        return checking;
+        return checking.WaitAsync(_ended.Token);
     }
 
     public async ValueTask DisposeAsync()
     {
         await _loop.DisposeAsync();
         await _checks.DisposeAsync();
-        EndSyncs(_ => true, done => done.TrySetCanceled());
+        await _ended.CancelAsync();
         _session?.Dispose();
         (_target as IDisposable)?.Dispose();
     }

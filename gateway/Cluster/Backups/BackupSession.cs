@@ -31,6 +31,7 @@ internal sealed class BackupSession(VolumeBackup backup, BackupWriter writer, Ca
             var label = new BackupLabel(task.Volume, site.Secret.Export());
             writer = new BackupWriter(backup, id, task.Source, label, files.Open("catalog"), task.Options, site.Time);
             await writer.StartAsync(cancellation);
+            if (writer.Retention != entry.Retention()) await AdoptAsync(task, writer.Retention, cancellation);
             return new BackupSession(backup, writer, files);
         }
         catch
@@ -45,6 +46,16 @@ internal sealed class BackupSession(VolumeBackup backup, BackupWriter writer, Ca
     {
         writer.Dispose();
         files.Dispose();
+    }
+
+    // So that the settings show what is kept, and the next cut counts. All runs of the backup then begin again.
+    private static async Task AdoptAsync(BackupTask task, RetentionPolicy kept, CancellationToken cancellation)
+    {
+        var (entry, site) = (task.Entry, task.Site);
+        if (kept.KeepSeconds != entry.KeepSeconds || kept.Months != entry.Months)
+            Log.RetentionAdopted(site.Logger, entry.Name, kept.KeepSeconds / (double)TimeSpan.SecondsPerDay, kept.Months);
+        await BackupsRecord.In(site.Control).ChangeAsync(
+            known => known?.Change(entry.Id, now => now.With(now.Retention().Continue(kept))), cancellation);
     }
 
     // The owners of several volumes may try at once. All use the turn that was recorded first.
@@ -67,7 +78,7 @@ internal sealed class BackupSession(VolumeBackup backup, BackupWriter writer, Ca
 internal sealed record BackupTask(
     BackupSite Site, BackupEntry Entry, Lazy<RecoveryKey> Key, RateLimit? Rate, string Volume, Guid VolumeId, IBackupSource Source)
 {
-    public BackupOptions Options { get; } = new() { Keep = TimeSpan.FromSeconds(Entry.KeepSeconds), Months = Entry.Months, Rate = Rate };
+    public BackupOptions Options { get; } = new() { Retention = Entry.Retention(), Rate = Rate };
 
     public string Directory => Path.Join(CatalogFiles.RootIn(Site.Data), $"{Entry.Id:D}", $"{VolumeId:D}");
 }

@@ -18,4 +18,7 @@ internal static partial class Log
 
     [LoggerMessage(7704, LogLevel.Information, "The nodes have all content of the restored volume {Volume}.")]
     public static partial void CopiedBack(ILogger logger, string volume);
+
+    [LoggerMessage(7705, LogLevel.Information, "Backup {Backup} keeps more than was set here: {Days:0.##} days and {Months} months.")]
+    public static partial void RetentionAdopted(ILogger logger, string backup, double days, int months);
 }

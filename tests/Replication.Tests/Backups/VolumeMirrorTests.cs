@@ -6,7 +6,7 @@ namespace Gateway.Replication.Tests.Backups;
 
 public sealed class VolumeMirrorTests
 {
-    private static readonly BackupOptions ShortChains = new() { ChainPointsMax = 2, Keep = TimeSpan.FromDays(3) };
+    private static readonly BackupOptions ShortChains = new() { ChainPointsMax = 2, Retention = new(3 * TimeSpan.SecondsPerDay) };
 
     private MemoryTarget _source = null!;
     private MemoryTarget _copy = null!;

@@ -22,7 +22,7 @@ internal sealed class BackupRun
         _random = new Random(~seed);
         var options = new BackupOptions
         {
-            Keep = TimeSpan.FromMinutes(Pick(1, 5, 15)),
+            Retention = new(60 * Pick(1, 5, 15)),
             PackBytes = Pick(1000, 4000, 16_000),
             ChainPointsMax = Pick(3, 6, 12),
             ChainAgeMax = TimeSpan.FromMinutes(Pick(5, 30)),
@@ -171,7 +171,7 @@ internal sealed class BackupRun
         await backup.SendAllAsync();
         await backup.CheckAsync();
         await backup.SendAllAsync();
-        await _world.Clock.DelayAsync(_world.Options.Keep + TimeSpan.FromMinutes(1));
+        await _world.Clock.DelayAsync(_world.Keep + TimeSpan.FromMinutes(1));
         if (await backup.CheckAsync() is [var damaged, ..]) throw new ViolationException($"damage stays: {damaged}");
         if (await backup.FindOthersAsync() is [var garbage, ..]) throw new ViolationException($"garbage stays: {garbage}");
         var restore = Restore.OfLatest(_world);

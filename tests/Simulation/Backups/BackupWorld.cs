@@ -28,6 +28,12 @@ internal sealed class BackupWorld
 
     public BackupOptions Options { get; }
 
+    /// <summary>What the user has asked for.</summary>
+    public TimeSpan Keep => TimeSpan.FromSeconds(Options.Retention.KeepSeconds);
+
+    /// <summary>New writers get this from their cluster instead; null if it has the user's last settings.</summary>
+    public RetentionPolicy? OlderRetention { get; set; }
+
     public BackupRule Rule { get; }
 
     public BackupClock Clock { get; } = new();
@@ -77,6 +83,7 @@ internal sealed class BackupWorld
         var id = Rule == BackupRule.NoWriterInNames ? default : new WriterId(turn, volume.Epoch, ++_starts, (ulong)Random.NextInt64());
         var options = Options with
         {
+            Retention = OlderRetention ?? Options.Retention,
             ClockStepMax = Rule == BackupRule.UnlimitedClockStep ? TimeSpan.MaxValue : Options.ClockStepMax,
             Rules = new BackupRules
             {

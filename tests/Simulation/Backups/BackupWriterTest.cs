@@ -115,7 +115,7 @@ public sealed class BackupWriterTest
         await next.StartAsync();
         await next.SendAllAsync();
         Assert.That((next.Tip.Position.Index, next.Tip.Previous), Is.EqualTo((backup.Tip.Position.Index, (ObjectId?)null)));
-        await world.Clock.DelayAsync(Small.Keep - Day);
+        await world.Clock.DelayAsync(world.Keep - Day);
         await next.CheckAsync();
         Assert.That(Restore.Of(world, backup.Tip.Id).Problem, Is.Null);
         await world.Clock.DelayAsync(2 * Day);
@@ -262,7 +262,7 @@ public sealed class BackupWriterTest
     });
 
     [Test]
-    public void Compaction_frees_space_and_then_comes_to_rest() => Run(Small with { Keep = 3 * Day }, 300, async (world, volume, backup) =>
+    public void Compaction_frees_space_and_then_comes_to_rest() => Run(Small with { Retention = new(3 * TimeSpan.SecondsPerDay) }, 300, async (world, volume, backup) =>
     {
         await backup.SendAllAsync();
         foreach (var file in Enumerable.Range(0, 300).Where(file => file % 4 != 0)) volume.Delete(file);
@@ -280,7 +280,7 @@ public sealed class BackupWriterTest
     public bool A_tiny_pack_stays_if_it_has_much_content(int bytes)
     {
         var stays = false;
-        Run(Small with { Keep = 3 * Day }, 0, async (world, volume, backup) =>
+        Run(Small with { Retention = new(3 * TimeSpan.SecondsPerDay) }, 0, async (world, volume, backup) =>
         {
             for (var file = 0; file < 12; file++)
             {
@@ -296,7 +296,7 @@ public sealed class BackupWriterTest
     }
 
     [Test]
-    public void A_restart_does_not_end_a_compaction() => Run(Small with { Keep = 3 * Day }, 600, async (world, volume, backup) =>
+    public void A_restart_does_not_end_a_compaction() => Run(Small with { Retention = new(3 * TimeSpan.SecondsPerDay) }, 600, async (world, volume, backup) =>
     {
         await backup.SendAllAsync();
         foreach (var file in Enumerable.Range(0, 600).Where(file => file % 4 != 0)) volume.Delete(file);
@@ -366,13 +366,13 @@ public sealed class BackupWriterTest
         Assert.That(backup.Tip.Kept, Has.Count.AtMost(4));
         Assert.That(points.Select(point => Restore.OfLatest(world, point.Time)).Select(restore => (restore.Point?.Position, restore.Problem)),
             Is.EqualTo(points.Select(point => ((Replication.Rows.AppliedPosition?)point.Position, (string?)null))));
-        await world.Clock.DelayAsync(Small.Keep);
+        await world.Clock.DelayAsync(world.Keep);
         await backup.CheckAsync();
         Assert.That(await backup.FindOthersAsync(), Is.Empty);
     });
 
     [Test]
-    public void The_first_whole_points_of_the_last_months_stay() => Run(Small with { Keep = 3 * Day, Months = 3, KeptChainsMax = 1 }, 5, async (world, volume, backup) =>
+    public void The_first_whole_points_of_the_last_months_stay() => Run(Small with { Retention = new(3 * TimeSpan.SecondsPerDay, Months: 3), KeptChainsMax = 1 }, 5, async (world, volume, backup) =>
     {
         var firsts = new SortedDictionary<int, ObjectId>();
         for (var day = 0; day < 170; day += 2)
@@ -401,6 +401,22 @@ public sealed class BackupWriterTest
     });
 
     [Test]
+    public void A_writer_with_older_settings_lets_no_chain_expire_early() => Run(Small with { ChainPointsMax = 1 }, 5, async (world, volume, backup) =>
+    {
+        await backup.SendAllAsync();
+        var first = backup.Tip.Id;
+        volume.Write(0, FileBytes);
+        await backup.SendAllAsync();
+        await world.Clock.DelayAsync(5 * Day);
+
+        world.OlderRetention = new RetentionPolicy(TimeSpan.SecondsPerDay);
+        await backup.StartAsync();
+        await backup.CheckAsync();
+
+        Assert.That(Restore.Of(world, first).Problem, Is.Null);
+    });
+
+    [Test]
     public void A_slow_start_does_not_age_the_backup_twice() => Run(Small, 5, async (world, volume, backup) =>
     {
         await backup.SendAllAsync();
@@ -418,7 +434,7 @@ public sealed class BackupWriterTest
     [TestCase(BackupRule.LocksNotRenewed, ExpectedResult = "a deletion breaks a point")]
     public string? Somebody_who_deletes_all_that_is_not_locked_destroys_no_point(BackupRule rule)
     {
-        var world = new BackupWorld(0, Small with { Keep = 10 * Day }, rule) { LockFor = 5 * Day };
+        var world = new BackupWorld(0, Small with { Retention = new(10 * TimeSpan.SecondsPerDay) }, rule) { LockFor = 5 * Day };
         using var volume = new SimulatedVolume(world.Facts, world.Random);
         using var backup = new SteppedBackup(world, volume);
         for (var file = 0; file < 50; file++) volume.Write(file, FileBytes);

@@ -53,7 +53,7 @@ internal sealed class Promises(BackupWorld world)
 
     private bool HasExpired(BackupPoint point) => _whole.Exists(later =>
         later.Point.Chain.First > point.Id
-        && world.Clock.Elapsed - later.Sent + Rounding + TimeSpan.FromTicks(_jumps.Where(jump => jump.At >= later.Sent).Sum(jump => jump.Step.Ticks)) > world.Options.Keep);
+        && world.Clock.Elapsed - later.Sent + Rounding + TimeSpan.FromTicks(_jumps.Where(jump => jump.At >= later.Sent).Sum(jump => jump.Step.Ticks)) > world.Keep);
 
     private void Check(Promise promise, string violation)
     {

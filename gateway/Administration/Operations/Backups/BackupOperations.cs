@@ -16,6 +16,7 @@ namespace Gateway.Administration.Operations.Backups;
 internal sealed partial class BackupOperations(GatewayParts gateway)
 {
     private const int DamagedShown = 20;
+    private const int AttemptsMax = 3;
 
     private readonly StoredRecord<BackupsRecord> _record = BackupsRecord.In(gateway.Control);
 
@@ -46,8 +47,12 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
             known => known?.RecoveryKey is null ? new BackupsRecord { RecoveryKey = sealedKey } : known, cancellation));
         var backup = await TryOpenOwnAsync(target, key, cancellation) ?? await CreateAsync(target, key, cancellation);
         entry = entry with { Id = backup.Id, Place = entry.Place.Seal(Site.Seal), Turn = await backup.FindNextTurnAsync(cancellation) };
+
+        // Nobody was asked whether older points may go, so a value below the default is no cut.
+        entry = entry.With(new RetentionPolicy(entry.KeepSeconds, entry.Months).Continue(await backup.FindRetentionAsync(cancellation)));
         await ChangeAsync(known => RequireRoom(known, entry) with { Backups = known.Backups.Add(entry) }, cancellation);
-        return new AddedBackup(Describe(entry), key.Reveal(), entry.Place.IsBucket() ? null : WarnOfSameDisk(target.Location));
+        var warning = $"{WarnOfRetention(asked, entry)} {(entry.Place.IsBucket() ? null : WarnOfSameDisk(target.Location))}".Trim();
+        return new AddedBackup(Describe(entry), key.Reveal(), warning is "" ? null : warning);
     }
 
     public async Task ChangeAsync(string name, BackupSettings settings, CancellationToken cancellation)
@@ -75,20 +80,23 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
     /// <summary>Flushes buffered writes and the cluster's records, and waits for a whole point with them.</summary>
     public async Task<BackupProgress> SyncAsync(string name, string volume, CancellationToken cancellation)
     {
-        var run = await FindRunAsync(name, volume, cancellation);
+        await FindRunAsync(name, volume, cancellation);
         var isFlushed = gateway.Server.Find(volume) is { } tree && await tree.FlushAsync() == FileStatus.Ok;
         if (!isFlushed || !await gateway.Records.FlushAsync(volume))
             throw new OperationException(ErrorCode.Unavailable, $"volume {volume} cannot store its last changes now", "see nasgate status");
-        await AwaitAsync(run.SyncAsync(), volume, cancellation);
-        return run.Progress;
+        return await AskRunAsync(name, volume, SyncAsync, cancellation);
+
+        static async Task<BackupProgress> SyncAsync(BackupRun run)
+        {
+            await run.SyncAsync();
+            return run.Progress;
+        }
     }
 
     /// <param name="all">Reads every pack of the present chain, and not only the share of a day.</param>
     public async Task<BackupCheckReport> VerifyAsync(string name, string volume, bool all, CancellationToken cancellation)
     {
-        var checking = (await FindRunAsync(name, volume, cancellation)).CheckAsync(all ? CheckDepth.All : CheckDepth.Rows);
-        await AwaitAsync(checking, volume, cancellation);
-        var found = await checking;
+        var found = await AskRunAsync(name, volume, run => run.CheckAsync(all ? CheckDepth.All : CheckDepth.Rows), cancellation);
         return new BackupCheckReport(
             volume, found.StoredBytes, found.ReadBytes, found.HasRebuilt, found.Damaged.Count,
             [.. found.Damaged.Take(DamagedShown).Select(id => $"{id}")]);
@@ -102,18 +110,6 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
         await Keeper.ReadAsync(cancellation);
     }
 
-    private static async Task AwaitAsync(Task work, string volume, CancellationToken cancellation)
-    {
-        try
-        {
-            await work.WaitAsync(cancellation);
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            throw new OperationException(ErrorCode.Unavailable, $"volume {volume} has moved, or its backup was changed", "try again");
-        }
-    }
-
     private static string NameOf(NewBackup asked)
     {
         var name = asked.Name ?? asked.Location.TrimEnd('/').Split('/')[^1].ToLowerInvariant();
@@ -121,6 +117,11 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
             : asked.Name is null ? "backup"
             : throw OperationException.Invalid("the name of a backup has 1 to 32 small letters, digits, hyphens and underscores");
     }
+
+    private static string? WarnOfRetention(NewBackup asked, BackupEntry added) =>
+        asked.KeepSeconds < added.KeepSeconds || asked.Monthly < added.Months
+            ? $"The backup still keeps as much as before. To delete older states, run nasgate backup set {added.Name}."
+            : null;
 
     private static BackupsRecord RequireRoom(BackupsRecord record, BackupEntry added)
     {
@@ -204,6 +205,24 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
     {
         await Keeper.ReadAsync(cancellation);
         return Keeper.Backups.Find(backup => backup.Name == name) ?? throw OperationException.NotFound("backup", name);
+    }
+
+    // A run ends when its volume moves, or a setting changes. The first one after a restore may change a setting itself.
+    private async Task<T> AskRunAsync<T>(string name, string volume, Func<BackupRun, Task<T>> ask, CancellationToken cancellation)
+    {
+        for (var attempt = 0; attempt < AttemptsMax; attempt++)
+        {
+            try
+            {
+                return await ask(await FindRunAsync(name, volume, cancellation)).WaitAsync(cancellation);
+            }
+            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+            {
+                // The next run is asked.
+            }
+        }
+
+        throw new OperationException(ErrorCode.Unavailable, $"volume {volume} has moved, or its backup was changed", "try again");
     }
 
     private async Task<BackupRun> FindRunAsync(string name, string volume, CancellationToken cancellation) =>

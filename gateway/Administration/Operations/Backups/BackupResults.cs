@@ -4,7 +4,7 @@ namespace Gateway.Administration.Operations.Backups;
 
 /// <param name="Backup">The new backup.</param>
 /// <param name="RecoveryKey">The key of all backups of the cluster. Without it, they cannot be read.</param>
-/// <param name="Warning">Why the location may not be what was meant; null if nothing suggests that.</param>
+/// <param name="Warning">Why the location or a setting may not be what was meant; null if nothing suggests that.</param>
 internal sealed record AddedBackup(BackupReport Backup, string RecoveryKey, string? Warning);
 
 /// <param name="RecoveryKey">The key of all backups of the cluster. Without it, they cannot be read.</param>

@@ -1,13 +1,13 @@
 using Gateway.Cluster.Backups;
+using Gateway.Replication.Backups;
 
 namespace Gateway.Administration.Operations.Backups;
 
 /// <summary>The settings of a backup. One that is null stays as it is, or gets its default.</summary>
 internal record BackupSettings
 {
-    private const int MonthsMax = 120;
     private const long BytesPerSecondMin = 300 << 10;
-    private const long SecondsMax = 3650 * TimeSpan.SecondsPerDay;
+    private const long SecondsMax = RetentionPolicy.KeepSecondsMax;
 
     /// <summary>How long earlier states can be restored; 30 days by default.</summary>
     public long? KeepSeconds { get; init; }
@@ -55,11 +55,9 @@ internal record BackupSettings
     {
         Validate();
         var place = entry.Place;
-        return entry with
+        return entry.With(entry.Retention().Change(KeepSeconds, Monthly)) with
         {
             Place = new BackupPlace(place.Location, Endpoint ?? place.Endpoint, Region ?? place.Region, Credentials ?? place.Credentials),
-            KeepSeconds = KeepSeconds ?? entry.KeepSeconds,
-            Months = Monthly ?? entry.Months,
             LockSeconds = LockSeconds ?? entry.LockSeconds,
             BytesPerSecond = BytesPerSecond ?? entry.BytesPerSecond,
             WarnAfterSeconds = WarnAfterSeconds ?? entry.WarnAfterSeconds,
@@ -74,7 +72,7 @@ internal record BackupSettings
     private void Validate()
     {
         Require(KeepSeconds, 1, SecondsMax, "earlier states are kept for a second to ten years");
-        Require(Monthly, 0, MonthsMax, $"up to {MonthsMax} months can be kept");
+        Require(Monthly, 0, RetentionPolicy.MonthsMax, $"up to {RetentionPolicy.MonthsMax} months can be kept");
         Require(LockSeconds, 0, 365 * TimeSpan.SecondsPerDay, "a lock lasts for up to a year, and is renewed for all that is kept");
         Require(WarnAfterSeconds, 120, SecondsMax, "a backup is always a minute behind, so it is late after two minutes at the earliest");
         Require(BytesPerSecond == 0 ? null : BytesPerSecond, BytesPerSecondMin, long.MaxValue, "the rate must be at least 0.3 MiB/s, or 0");
