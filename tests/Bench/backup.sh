@@ -147,13 +147,21 @@ part_bulk() {
 }
 
 # A turn takes six seconds, so each series has two points.
+has_sent_all() {
+  "$nasgate" backup sync --json --data "$data" --http-port "$http_port" | grep -qE '"unsentBytes": *0\b'
+}
+
 part_clients() {
   local round
   start_machines
   seq 3 | load durable >/dev/null
   for ((round = 1; round <= rounds; round++)); do
-    seq 20 | load durable | datamash mean 1 >>"$work/without.series"
+    seq 10 | load durable | datamash mean 1 >>"$work/without.series"
+    # A backup is complete before it has the history, and the load leaves gigabytes of that each minute.
+    ask history off
+    ask history on
     back_up "clients$round"
+    until_true has_sent_all
     seq 20 | load durable | datamash mean 1 >>"$work/with.series"
     ask backup remove
     rm -r "$work/s3/bench/clients$round"
