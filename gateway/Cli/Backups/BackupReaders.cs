@@ -159,7 +159,7 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
     private void CheckServe(ParseResult parse)
     {
         var data = _site.Read(parse).Process.DataDirectory;
-        if (File.Exists(CommonSettings.OwnSecretFile(data)) || Directory.Exists(Path.Join(data, "gateway")))
+        if (SecondSiteOptions.HasGateway(data))
             throw new SettingException($"{data} is the data directory of a gateway: give --data another one, for caches");
         if (_site.ReadMirror(parse) is not null && parse.GetValue(_at) is not null)
             throw new SettingException("--mirror follows the backup, so it takes no --at: serve the directory of the mirror at that time");

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Gateway.Cluster.Machines;
 using Gateway.Cluster.Records;
+using Gateway.Hosting.Following;
 using Gateway.Hosting.Serving;
 using Gateway.Replication.Links;
 using Gateway.Settings;
@@ -58,6 +59,13 @@ internal sealed record GatewayPlace(string Data, int HttpPort, ClusterSecret Sec
         {
             var others = string.Join(" or ", witness.Peers.Where(peer => !peer.Witness).Select(peer => peer.Name));
             throw new StartException($"this machine is a witness and has no gateway: run the command on {others}");
+        }
+
+        // The default secret would lead to another gateway of this machine.
+        if (!common.SecretFile.IsSet(parse, sources) && SecondSiteOptions.HasOnlyCaches(data))
+        {
+            throw new StartException(
+                $"{data} has the caches of nasgate backup serve, which takes no commands: see its log in {Path.Join(data, "logs")}");
         }
 
         if (File.Exists(file)) return file;

@@ -4,6 +4,7 @@ using Gateway.Cluster.Machines.Etcd;
 using Gateway.Cluster.Machines.Joining;
 using Gateway.Cluster.Records;
 using Gateway.Cluster.Recovery;
+using Gateway.Hosting.Following;
 using Gateway.Hosting.Logging;
 using Gateway.Hosting.Nodes;
 using Gateway.Replication.Control;
@@ -29,6 +30,13 @@ internal static class UpProcess
             throw new StartException($"{directory.DataDirectory} has begun to join a cluster: run nasgate join again to finish");
         if (new RestoreMarks(directory.DataDirectory).IsUnfinished)
             throw new StartException($"a restore into {directory.DataDirectory} has not ended: wait, or empty it and restore again");
+        if (SecondSiteOptions.HasOnlyCaches(directory.DataDirectory))
+        {
+            throw new StartException(
+                $"{directory.DataDirectory} has the caches of nasgate backup serve: for a real site, run nasgate backup restore "
+                + "with another --data");
+        }
+
         if (LostMachineFile.Describe(directory) is { } loss) throw new StartException($"{loss}: {LostMachineFile.Advice}");
 
         using var log = ProcessLog.Open(options.Process);

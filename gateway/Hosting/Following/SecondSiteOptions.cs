@@ -15,5 +15,13 @@ internal sealed record SecondSiteOptions(GatewayOptions Gateway, IBackupTarget S
     /// <summary>Between two polls.</summary>
     public TimeSpan Period { get; init; } = TimeSpan.FromMinutes(1);
 
-    public string CacheDirectory => Path.Join(Gateway.Process.DataDirectory, "second-site");
+    public string CacheDirectory => CachesIn(Gateway.Process.DataDirectory);
+
+    /// <summary>Whether a second site has used the directory, and no gateway.</summary>
+    public static bool HasOnlyCaches(string data) => Directory.Exists(CachesIn(data)) && !HasGateway(data);
+
+    public static bool HasGateway(string data) =>
+        File.Exists(CommonSettings.OwnSecretFile(data)) || Directory.Exists(Path.Join(data, "gateway"));
+
+    private static string CachesIn(string data) => Path.Join(data, "second-site");
 }

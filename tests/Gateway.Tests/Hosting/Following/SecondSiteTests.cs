@@ -50,6 +50,19 @@ public sealed class SecondSiteTests : SecondSiteFixture
     }
 
     [Test]
+    public async Task Other_commands_say_what_its_directory_is()
+    {
+        await using (Up()) await BackUpAsync();
+        await (await ServeAsync()).DisposeAsync();
+        var line = $"nasgate: {Caches} has the caches of nasgate backup serve, which takes no commands: see its log in {Caches}/logs\n";
+
+        foreach (var command in (string[])["status", "backup list", "user list", "volume list"])
+            Assert.That(await RunAsync(ExitCode.Failure, $"{command} --http-port {HttpPort}", data: Caches), Is.EqualTo(line), command);
+        Assert.That(await RunAsync(ExitCode.Usage, $"up {SitePorts} --http-port {HttpPort}", data: Caches), Does.Contain("nasgate backup restore"));
+        Assert.That(Directory.GetFileSystemEntries(Caches).Select(Path.GetFileName), Is.EquivalentTo(["logs", "second-site"]));
+    }
+
+    [Test]
     public async Task Clients_keep_their_handles_and_see_the_changes_of_a_chain_and_of_the_next()
     {
         await using var first = Up();
