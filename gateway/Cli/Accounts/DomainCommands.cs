@@ -43,7 +43,11 @@ internal sealed class DomainCommands(Verbs verbs)
     private static async Task StatusAsync(Invocation run)
     {
         var domain = await run.AskAsync<DomainReport>($"GET domain?test=true");
-        run.Report(domain, DomainText.OfStatus(domain, run.FormatCommand));
+
+        // Its keys are only withheld. If it joined again, it would take the account from the real site.
+        if (domain.State == DomainState.Left && await Reports.IsRehearsalAsync(run))
+            run.Report(domain, $"This site is a rehearsal, and does not use {domain.Realm} before: {run.FormatCommand("backup resume")}");
+        else run.Report(domain, DomainText.OfStatus(domain, run.FormatCommand));
         run.HasFailed = domain.Checks.Any(check => check.Result == CheckResult.Problem);
     }
 

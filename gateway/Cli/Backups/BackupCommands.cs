@@ -62,9 +62,6 @@ internal sealed class BackupCommands(Verbs verbs)
     private static async Task<IReadOnlyList<BackupReport>> GatherAsync(Invocation run) =>
         (await run.AskAsync<Gathered<BackupReport>>($"GET backups")).Items;
 
-    private static async Task<bool> IsRehearsalAsync(Invocation run) =>
-        (await run.AskAsync<StatusReport>($"GET status")).RestoredSite is { IsRehearsal: true };
-
     private static string ExplainRehearsal(Invocation run) =>
         $"this site is a rehearsal, which gets its backups back with {run.FormatCommand("backup resume")}";
 
@@ -72,7 +69,7 @@ internal sealed class BackupCommands(Verbs verbs)
     {
         await run.GatherAsync<BackupReport>(
             $"GET backups", "name,location,state", backup => [backup.Name, backup.Location, BackupText.StateOf(backup)]);
-        if (!run.IsJson && await IsRehearsalAsync(run)) await Console.Error.WriteLineAsync($"nasgate: {ExplainRehearsal(run)}");
+        if (!run.IsJson && await Reports.IsRehearsalAsync(run)) await Console.Error.WriteLineAsync($"nasgate: {ExplainRehearsal(run)}");
     }
 
     private static async Task SyncAsync(Invocation run, BackupReport backup)
@@ -108,7 +105,7 @@ internal sealed class BackupCommands(Verbs verbs)
     private async Task<IReadOnlyList<BackupReport>> ChooseAsync(Invocation run, bool takesAll)
     {
         var (name, all) = (run.Parse.GetValue(_name), await GatherAsync(run));
-        if (all.Count == 0 && await IsRehearsalAsync(run)) throw OperationException.Conflict(ExplainRehearsal(run));
+        if (all.Count == 0 && await Reports.IsRehearsalAsync(run)) throw OperationException.Conflict(ExplainRehearsal(run));
         if (name is not null) return [all.FirstOrDefault(one => one.Name == name) ?? throw OperationException.NotFound("backup", name)];
         if (all.Count == 0)
             throw new OperationException(ErrorCode.NotFound, $"there is no backup: run {run.FormatCommand("backup add LOCATION")}");
@@ -188,7 +185,7 @@ internal sealed class BackupCommands(Verbs verbs)
     {
         const string question =
             "This site will take over the backups, service addresses and domain account. Is the old site gone for good?";
-        if (await IsRehearsalAsync(run)) Confirm(run, question);
+        if (await Reports.IsRehearsalAsync(run)) Confirm(run, question);
         else throw OperationException.Conflict("this site was not restored from a backup, or is resumed already");
 
         await run.SendAsync($"POST restored-site/resume");

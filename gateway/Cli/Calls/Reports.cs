@@ -29,6 +29,9 @@ internal static class Reports
         return (status with { Machines = machines }, await all);
     }
 
+    public static async Task<bool> IsRehearsalAsync(Invocation run) =>
+        (await run.AskAsync<StatusReport>($"GET status")).RestoredSite is { IsRehearsal: true };
+
     /// <summary>The owners' views of the volumes that the status shows as a standby. None for a caller without credentials.</summary>
     public static async Task<IReadOnlyList<VolumeReport>> GetOwnedAsync(Invocation run, StatusReport status)
     {
