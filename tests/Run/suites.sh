@@ -143,6 +143,12 @@ with_peers() {
   fixture "$1"
 }
 
+# with_s3 NAME: one class of the lab that needs MinIO.
+with_s3() {
+  need_s3_servers
+  PATH=$PATH:$root/artifacts/s3/bin fixture "$1"
+}
+
 # browser NAME: one class of the lab that needs Chromium.
 browser() {
   need_packages "${packages_browser[@]}" || { fail "$1" "Chromium is missing"; return; }

@@ -27,11 +27,11 @@ public abstract class DomainFixture
 
     /// <summary>Whether smbclient can list the share.</summary>
     /// <param name="tickets">Null for the own user with her password.</param>
-    protected bool Lists(string? tickets, string host = LabDomain.Files)
+    protected bool Lists(string? tickets, string host = LabDomain.Files, string address = LabMachines.ServiceAddress)
     {
         string[] logon = tickets is null ? ["-U", "ann%own-password", "--use-kerberos=off"] : ["-N", "--use-kerberos=required"];
         var (code, output) = HostCommand.Try(
-            "env", [$"KRB5CCNAME={tickets}", .. Machines.Network.Prefix, "smbclient", "-s", "/dev/null", $"//{host}/files", "-I", LabMachines.ServiceAddress, .. logon, "-c", "ls"]);
+            "env", [$"KRB5CCNAME={tickets}", .. Machines.Network.Prefix, "smbclient", "-s", "/dev/null", $"//{host}/files", "-I", address, .. logon, "-c", "ls"]);
         if (code != 0) TestContext.Out.WriteLine(output);
         return code == 0;
     }

@@ -1,0 +1,65 @@
+using System.Text.Json;
+
+namespace Gateway.Lab.Faults;
+
+/// <summary>Two volumes on two of three joined machines. Each owner writes its own part of the backup.</summary>
+[TestFixture, Category("Faults")]
+public sealed class JoinedBackupTests
+{
+    private static readonly string[] Volumes = ["files", "more"];
+
+    [Test]
+    public async Task A_machine_without_a_volume_syncs_lists_and_verifies_both_and_a_restore_has_both()
+    {
+        using var machines = new LabMachines();
+        var (backup, key, local) = (machines.Directory["backup"], machines.Directory["key"], machines.Directory["local"]);
+        await machines.UpAsync(1, "--listen", "0.0.0.0");
+        await machines.GrowAsync();
+        await machines.RunAsync(1, "volume", "add", "more");
+        foreach (var (volume, owner) in Volumes.Zip(["m1", "m2"])) await MoveAsync(machines, volume, owner);
+
+        // The files come after the first point, so only the second sync brings them into the backup in time.
+        await machines.ShellAsync(3, $"""
+            nasgate backup add {backup}
+            nasgate backup key > {key}
+            nasgate backup sync
+            for volume in files more; do
+              head -c 3M /dev/urandom > {local}.$volume
+              nasgate file put /random --volume $volume --from {local}.$volume
+            done
+            """);
+        var written = TimeProvider.System.GetUtcNow();
+        AssertComplete(await machines.AskAsync(3, "backup", "sync"), written);
+        AssertComplete((await machines.AskAsync(3, "backup", "list")).GetProperty("items")[0], written);
+        var checks = (await machines.AskAsync(3, "backup", "verify", "--all")).EnumerateArray();
+        Assert.That(checks.Where(check => check.GetProperty("readBytes").GetInt64() >= 3 << 20).Select(NameOf), Is.EquivalentTo(Volumes));
+        Assert.That(ServedBy(await machines.AskAsync(3, "machine", "list")), Is.EqualTo(["m1 files", "m2 more"]));
+
+        foreach (var machine in (int[])[1, 2, 3]) machines.PowerOff(machine);
+        await machines.RunAsync(4, "backup", "restore", backup, "--key-file", key);
+        await machines.UpAsync(4);
+        await machines.ShellAsync(4, $"for volume in files more; do nasgate file get /random --volume $volume | cmp - {local}.$volume; done");
+    }
+
+    private static string? NameOf(JsonElement report) => report.GetProperty("volume").GetString();
+
+    private static IEnumerable<string> ServedBy(JsonElement list) =>
+        from machine in list.GetProperty("machines").EnumerateArray()
+        from volume in machine.GetProperty("serves").EnumerateArray()
+        select $"{machine.GetProperty("name")} {volume}";
+
+    private static void AssertComplete(JsonElement backup, DateTimeOffset at) => Assert.That(
+        backup.GetProperty("volumes").EnumerateArray().Where(one => one.GetProperty("completeAt").GetDateTimeOffset() >= at).Select(NameOf),
+        Is.EquivalentTo(Volumes), $"{backup}");
+
+    // A move is refused until the standby is ready.
+    private static async Task MoveAsync(LabMachines machines, string volume, string owner) => Assert.That(
+        await Poll.UntilAsync(
+            async () =>
+            {
+                await machines.TryAsync(3, "volume", "move", volume, "--to", owner);
+                return ServedBy(await machines.AskAsync(3, "machine", "list")).Contains($"{owner} {volume}");
+            },
+            LabMachines.StepMax),
+        () => machines.Tails);
+}
