@@ -94,6 +94,10 @@ public sealed class ConsoleScreenTests : ConsoleFixture
         {
             await Console.GoAsync(screen);
             if (screen == "Snapshots") await Console.FollowAsync("Browse");
+
+            // The pictures go into the manual: with the menu at the top, and without a path of the lab.
+            await Console.Page.EvaluateAsync("scrollTo(0, 0)");
+            if (screen == "Nodes") await Console.Main.GetByText(Directory["data"]).EvaluateAsync("cell => cell.textContent = '/var/lib/nasgate'");
             await Console.InspectAsync(screen);
         }
 
