@@ -57,6 +57,8 @@ public class XdrWriter : IBufferWriter<byte>, IDisposable
 
     public void WriteInt64(long value) => BinaryPrimitives.WriteInt64BigEndian(Take(sizeof(long)), value);
 
+    public void WriteUInt128(UInt128 value) => BinaryPrimitives.WriteUInt128BigEndian(Take(2 * sizeof(ulong)), value);
+
     public void WriteBoolean(bool value) => WriteUInt32(value ? 1u : 0u);
 
     /// <summary>Writes <c>opaque&lt;&gt;</c>: length, bytes, zero padding.</summary>
