@@ -9,6 +9,9 @@ public readonly record struct AttributeChanges
     /// <summary>Permission bits; bits outside 07777 are ignored.</summary>
     public uint? Mode { get; init; }
 
+    /// <summary>Only for a new inode: bits of the mode that it does not get, unless it inherits an ACL (RFC 8275).</summary>
+    public uint Umask { get; init; }
+
     public uint? Uid { get; init; }
 
     public uint? Gid { get; init; }

@@ -30,7 +30,7 @@ internal sealed class MountProgram(ExportTable exports) : IRpcProgram
 
     public bool SupportsVersion(uint version) => version is MountProtocol.Version1 or MountProtocol.Version3;
 
-    public int ReplyBytesMax(uint version, uint procedure, ReadOnlySpan<byte> arguments) =>
+    public int ReplyBytesMax(uint version, uint procedure, ReadOnlyMemory<byte> arguments) =>
         (MountProcedure)procedure is MountProcedure.Dump or MountProcedure.Export ? ListBytesMax : 256;
 
     public ValueTask<RpcAcceptStatus> DispatchAsync(RpcContext call) => (MountProcedure)call.Procedure switch

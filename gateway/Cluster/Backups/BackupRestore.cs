@@ -28,7 +28,7 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
     private static readonly byte[] ClientKinds =
     [
         RowKeys.LockPrefix, RowKeys.SharePrefix, RowKeys.LockClientPrefix, RowKeys.WaiterPrefix, RowKeys.MonitorPrefix, RowKeys.OpenPrefix,
-        RowKeys.OpenLockPrefix, RowKeys.LeasePrefix, RowKeys.ConnectionPrefix, RowKeys.ReplyPrefix,
+        RowKeys.OpenLockPrefix, RowKeys.LeasePrefix, RowKeys.ConnectionPrefix, RowKeys.ReplyPrefix, RowKeys.Nfs4Prefix,
     ];
 
     private readonly List<string> _warnings = [];

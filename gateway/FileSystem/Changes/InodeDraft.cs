@@ -104,6 +104,7 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
 
         // Only bits that the default ACL grants too (acl(5), object creation).
         if (_inherited is not null) mode = (ushort)(mode & (_inherited.Mode | (Permissions.All & ~PosixAcl.ModeBits)));
+        else mode = (ushort)(mode & ~changes.Umask);
         if (type == InodeType.Directory)
             return (ushort)(mode | (parent.Mode & Permissions.SetGid));
 

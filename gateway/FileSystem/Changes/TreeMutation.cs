@@ -61,7 +61,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
     public sealed override void Execute(MutationContext context)
     {
-        if (reply is not null && volume.Replies.TryReplay(context, reply, out var answer))
+        if (reply is not null && reply.FindAnswer(context, volume.Replies) is { } answer)
         {
             Result = answer;
             return;
@@ -71,8 +71,8 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         if (Subject is { } subject) AuditEvent = volume.Audit.Describe(context, subject, caller, Result.Status);
         if (reply is null) return;
 
-        if (Result.Status != FileStatus.Ok) volume.Replies.Refuse(context, reply, Result.Status);
-        else if (Records) volume.Replies.Record(context, reply, Result);
+        if (Result.Status != FileStatus.Ok) reply.NoteRefusal(context, volume.Replies, Result.Status);
+        else if (Records) reply.Record(context, volume.Replies, Result);
     }
 
     /// <summary>

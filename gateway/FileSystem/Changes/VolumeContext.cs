@@ -20,6 +20,8 @@ internal sealed class VolumeContext(
     /// <summary>Builds the attributes for results.</summary>
     public InodeView View { get; } = new(store, past?.FileSystemId ?? identity.FileSystemId, dirty, opens, past);
 
+    public IVolumeStore Store => store;
+
     public VolumeIdentity Identity => identity;
 
     /// <summary>Written data that is not durable yet.</summary>

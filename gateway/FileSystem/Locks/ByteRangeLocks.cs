@@ -4,7 +4,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Locks;
 
 /// <summary>
-/// The byte-range locks and share reservations of a volume, for all protocols. Those of NLM are rows, so a granted lock is held after
+/// The byte-range locks and share reservations of a volume, for all protocols. Those of NFS are rows, so a granted lock is held after
 /// any restart or failover, without a grace period or reclaim (failover.md). Those of opens are kept with the opens. The sequencer
 /// grants both kinds and checks each against the other.
 /// </summary>
@@ -34,6 +34,7 @@ public sealed partial class ByteRangeLocks
     /// <summary>Ok when the lock is free; otherwise LockConflict with one of the locks that conflict.</summary>
     public async ValueTask<LockResult> TestAsync(LockRequest request, CancellationToken cancellation = default)
     {
+        await _opens.Leased.Locks.YieldAsync(request);
         await _opens.YieldAsync(request.Inode, CachingUse.Read, cancellation);
         var result = Test(request);
         var confirmed = await _store.ConfirmReadAsync(cancellation);
@@ -41,9 +42,14 @@ public sealed partial class ByteRangeLocks
     }
 
     /// <summary>Takes the lock, or returns LockConflict at once. Ok when the owner has the lock already.</summary>
-    public async ValueTask<LockResult> LockAsync(LockRequest request, CancellationToken cancellation = default)
+    public ValueTask<LockResult> LockAsync(LockRequest request, CancellationToken cancellation = default) =>
+        LockAsync(request, null, cancellation);
+
+    /// <param name="then">See <see cref="LockMutation.Then"/>.</param>
+    internal async ValueTask<LockResult> LockAsync(
+        LockRequest request, Action<MutationContext, FileStatus>? then, CancellationToken cancellation = default)
     {
-        var mutation = new LockMutation(request, unlocks: false, this);
+        var mutation = new LockMutation(request, unlocks: false, this) { Then = then };
         var outcome = await ExecuteAsync(mutation, request.Inode, cancellation);
         if (outcome != StoreOutcome.Ok) return new LockResult(StoreStatus.Of(outcome), null);
 
@@ -103,14 +109,19 @@ public sealed partial class ByteRangeLocks
     }
 
     /// <summary>Releases all locks of the owner in the range. The status is Ok even when there are none.</summary>
-    public async ValueTask<FileStatus> UnlockAsync(
-        InodeId inode, LockOwner owner, LockRange range, CancellationToken cancellation = default)
+    public ValueTask<FileStatus> UnlockAsync(
+        InodeId inode, LockOwner owner, LockRange range, CancellationToken cancellation = default) =>
+        UnlockAsync(new LockRequest(inode, owner, range, false), null, cancellation);
+
+    /// <param name="then">See <see cref="LockMutation.Then"/>.</param>
+    internal async ValueTask<FileStatus> UnlockAsync(
+        LockRequest request, Action<MutationContext, FileStatus>? then, CancellationToken cancellation = default)
     {
-        var mutation = new LockMutation(new LockRequest(inode, owner, range, false), unlocks: true, this);
+        var mutation = new LockMutation(request, unlocks: true, this) { Then = then };
         var outcome = await _store.ExecuteAsync(mutation, cancellation);
         if (outcome != StoreOutcome.Ok) return StoreStatus.Of(outcome);
 
-        await WakeAsync(inode.Number);
+        await WakeAsync(request.Inode.Number);
         return mutation.Result.Status;
     }
 
@@ -147,9 +158,12 @@ public sealed partial class ByteRangeLocks
     }
 
     /// <summary>Creates or replaces the owner's reservation. LockConflict when the reservation of another owner denies it.</summary>
-    public ValueTask<FileStatus> ShareAsync(
-        InodeId inode, LockOwner owner, ShareAccess access, ShareAccess deny, CancellationToken cancellation = default) =>
-        RunAsync(new ShareMutation(inode, owner, access, deny, ends: false, this), cancellation);
+    public async ValueTask<FileStatus> ShareAsync(
+        InodeId inode, LockOwner owner, ShareAccess access, ShareAccess deny, CancellationToken cancellation = default)
+    {
+        await _opens.Leased.YieldAsync(inode, access, deny);
+        return await RunAsync(new ShareMutation(inode, owner, access, deny, ends: false, this), cancellation);
+    }
 
     public ValueTask<FileStatus> UnshareAsync(InodeId inode, LockOwner owner, CancellationToken cancellation = default) =>
         RunAsync(new ShareMutation(inode, owner, ShareAccess.None, ShareAccess.None, ends: true, this), cancellation);
@@ -170,6 +184,7 @@ public sealed partial class ByteRangeLocks
         Inodes.BeginAsking(inode.Number);
         try
         {
+            await _opens.Leased.Locks.YieldAsync(mutation.Request);
             await _opens.YieldAsync(inode, CachingUse.Write, cancellation);
             return await _store.ExecuteAsync(mutation, cancellation);
         }
@@ -190,9 +205,10 @@ public sealed partial class ByteRangeLocks
     }
 
     /// <summary>Tries the waiting requests of a file in their order.</summary>
-    private async Task WakeAsync(ulong inode)
+    internal async Task WakeAsync(ulong inode)
     {
         _opens.WakeLocks(inode);
+        _opens.Leased.Locks.NoteRelease(inode);
         if (!_waiters.TryBeginWaking(inode)) return;
 
         do

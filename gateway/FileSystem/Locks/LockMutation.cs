@@ -14,9 +14,20 @@ internal sealed class LockMutation(LockRequest request, bool unlocks, ByteRangeL
     /// <summary>Refuses with Exists if the owner holds a part of the range, so that an unlock undoes exactly this change.</summary>
     public bool MustBeNew { get; init; }
 
+    /// <summary>Changes further rows in the same journal entry, whatever the status.</summary>
+    public Action<MutationContext, FileStatus>? Then { get; init; }
+
+    public LockRequest Request => request;
+
     public LockResult Result { get; private set; }
 
     public override void Execute(MutationContext context)
+    {
+        Run(context);
+        Then?.Invoke(context, Result.Status);
+    }
+
+    private void Run(MutationContext context)
     {
         if (!InodeRows.TryGet(context, request.Inode, out var inode))
         {

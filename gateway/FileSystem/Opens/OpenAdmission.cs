@@ -10,6 +10,8 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
     public async ValueTask<Admission> EnterAsync(
         InodeAttributes file, InodeId content, Place place, AccessMask granted)
     {
+        if (SharingRules.Accessed(granted) is var accessed and not ShareAccess.None)
+            await table.Leased.YieldAsync(content, accessed, SharingRules.Denied(request.Share));
         var breaks = new BreakList();
         var admission = Enter(file.Inode, file.Type, content, place, granted, breaks);
         await breaks.SendAsync();
@@ -121,12 +123,13 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         return new Admission(open, null, null);
     }
 
-    /// <summary>Share reservations of NLM conflict only with opens for data.</summary>
+    /// <summary>Share reservations of NLM and opens of NFSv4 conflict only with opens for data.</summary>
     private bool IsReserved(InodeId inode, AccessMask granted)
     {
         var accessed = SharingRules.Accessed(granted);
         return accessed != ShareAccess.None
-            && table.Tree.Locks.Inodes.DeniesOpen(inode, accessed, SharingRules.Shared(request.Share));
+            && (table.Tree.Locks.Inodes.DeniesOpen(inode, accessed, SharingRules.Shared(request.Share))
+                || table.Leased.Table.Conflicts(inode, accessed, SharingRules.Denied(request.Share)));
     }
 
     private bool MayUseKey(InodeId inode) =>

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Leased;
 using Gateway.FileSystem.Locks;
 
 namespace Gateway.FileSystem.Opens;
@@ -11,9 +12,15 @@ public sealed partial class OpenTable : IOpenLocks
         lock (entry.Sync) return entry.Find(inode)?.Locks.Conflict(range, exclusive) is { } held ? (held.Range, held.Exclusive) : null;
     }
 
-    bool IOpenLocks.DeniesReservation(InodeId inode, ShareAccess access, ShareAccess deny)
+    LeasedStates IOpenLocks.Leased => Leased;
+
+    bool IOpenLocks.DeniesReservation(InodeId inode, ShareAccess access, ShareAccess deny) =>
+        Leased.Table.Conflicts(inode, access, deny) || HasConflictingOpen(inode, access, deny);
+
+    /// <summary>Also waits for an open that is being admitted, and that is not counted yet.</summary>
+    internal bool HasConflictingOpen(InodeId inode, ShareAccess access, ShareAccess deny)
     {
-        if (Find(inode) is not { } entry) return false;
+        if (!_files.TryGetValue(inode.Number, out var entry)) return false;
         lock (entry.Sync)
         {
             return entry.Find(inode) is { } content && content.Opens.Exists(open =>

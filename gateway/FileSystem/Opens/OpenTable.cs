@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Leased;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Tables;
@@ -39,12 +40,16 @@ public sealed partial class OpenTable : IOpenFiles
         _clock = clock;
         _persistentCounts = new PersistentCounts(options.PersistentOpensMax, options.PersistentOpensOfUserMax);
         Saver = new OpenSaver(this, clock, allows);
+        Leased = new LeasedStates(this, clock);
     }
 
     public int Count => Volatile.Read(ref _count);
 
     /// <summary>The operations that opens use. Set once, before the first open: they refer to this table too.</summary>
     internal TreeServices Tree { get; set; } = null!;
+
+    /// <summary>The opens and locks of NFSv4. They have no caching, and are not in <see cref="Count"/>.</summary>
+    internal LeasedStates Leased { get; }
 
     internal IVolumeStore Store { get; }
 
@@ -80,6 +85,7 @@ public sealed partial class OpenTable : IOpenFiles
     /// <summary>True while a file or one of its streams is open: it then outlives its last name. Called in mutations.</summary>
     public bool IsOpen(InodeId file)
     {
+        if (Leased.Table.IsOpen(file)) return true;
         if (Find(file) is not { } entry) return false;
         lock (entry.Sync) return entry.Contents.Exists(content => content.Opens.Count > 0);
     }

@@ -37,6 +37,8 @@ internal static class SharingRules
         ((share & ShareModes.Read) != 0 ? ShareAccess.Read : ShareAccess.None)
         | ((share & ShareModes.Write) != 0 ? ShareAccess.Write : ShareAccess.None);
 
+    public static ShareAccess Denied(ShareModes share) => (ShareAccess.Read | ShareAccess.Write) & ~Shared(share);
+
     /// <summary>
     /// MS-FSA 2.1.5.1.2.1, for opens of different contents. A file is deleted with its streams, so their opens must share its deletion.
     /// </summary>

@@ -42,6 +42,13 @@ public sealed class InodeMaker
             : _mutations.RunAsync(mutation, cancellation);
     }
 
+    /// <summary>True if an exclusive create with this verifier has made the file.</summary>
+    public bool HasVerifier(InodeId file, ulong verifier)
+    {
+        using var rows = Volume.Store.OpenSnapshot();
+        return InodeRows.TryGet(rows, file, out var inode) && inode.Flags.HasFlag(InodeFlags.HasVerifier) && inode.CreateVerifier == verifier;
+    }
+
     public ValueTask<ChangeResult> MakeDirectoryAsync(
         InodeId directory, ReadOnlySpan<byte> name, AttributeChanges changes, Caller caller, RecordedReply? reply = null,
         CancellationToken cancellation = default) =>

@@ -47,6 +47,9 @@ internal static class RowKeys
     public const byte ExclusionPrefix = (byte)'x';
     public const byte CleaningPrefix = (byte)'y';
 
+    /// <summary>The next byte tells the kinds apart: clients, slots, opens, locks and waits.</summary>
+    public const byte Nfs4Prefix = (byte)'4';
+
     /// <summary>The kinds of rows whose history is kept. Locks, opens, recorded replies and counters have none.</summary>
     public static ReadOnlySpan<byte> KindsWithHistory =>
     [

@@ -55,7 +55,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
             audit: null);
     }
 
-    /// <summary>Opens with share modes, caching and deletion on close. NFS has none.</summary>
+    /// <summary>Opens with share modes, caching and deletion on close. NFSv3 has none.</summary>
     public OpenTable Opens { get; }
 
     /// <inheritdoc cref="FileTreeOptions.Allows"/>
@@ -99,6 +99,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         var tree = Create(store, found.Identity, origin: null, options, clock, logger, audit, sids);
         if (tree.Claims.Table.Top != 0) tree.Names.Roots.GuardClaims();
         await tree.History!.UpgradeAsync();
+        tree.Opens.Leased.Restore();
         await tree.Opens.RestoreAsync();
         await tree.Mutations.EndAllUnnamedAsync();
         return tree;

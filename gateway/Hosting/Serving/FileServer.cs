@@ -8,6 +8,7 @@ using Gateway.Network.Sockets;
 using Gateway.Network.Sockets.Tls;
 using Gateway.Nfs.Exports;
 using Gateway.Nfs.Locks;
+using Gateway.Nfs.V4;
 using Gateway.Replication.Links;
 using Gateway.Replication.Store;
 using Gateway.Settings;
@@ -32,6 +33,7 @@ internal sealed class FileServer(
 
     private readonly ILogger _logger = loggers.CreateLogger<FileServer>();
     private readonly SemaphoreSlim _gate = new(1);
+    private readonly Lock _nfs4Gate = new();
     private readonly ConcurrentDictionary<string, FileTree> _volumes = new();
     private readonly ConcurrentDictionary<string, Task> _changing = new();
     private readonly ConcurrentDictionary<string, Func<IPAddress, bool>> _declared = new();
@@ -63,6 +65,21 @@ internal sealed class FileServer(
 
     /// <summary>Returns true for a volume that belongs at this gateway, so that its clients should wait for it here.</summary>
     public Func<string, bool> IsExpected { private get; set; } = _ => false;
+
+    /// <summary>Also applies to connected clients.</summary>
+    public Nfs4Options Nfs4
+    {
+        get;
+        set
+        {
+            lock (_nfs4Gate)
+            {
+                field = value;
+                _protocols?.Nfs4.Options = value;
+            }
+        }
+    }
+    = new();
 
     /// <summary>With the current address, exports and shares.</summary>
     public GatewayOptions Options => _options;
@@ -465,15 +482,15 @@ internal sealed class FileServer(
     // Publishes the new server before it copies the declared volumes. So a volume that is declared at the same time is not missed.
     private ProtocolServer Create()
     {
-        var created = new ProtocolServer(_options, secret, users, time, loggers)
+        var created = new ProtocolServer(_options, secret, users, time, Loops, loggers)
         {
             ShareMissed = NoteMissedShare,
-            Loops = Loops,
             Audit = Audit,
             TlsIdentities = TlsIdentities,
             GroupNames = GroupNames,
         };
         _protocols = created;
+        lock (_nfs4Gate) created.Nfs4.Options = Nfs4;
         created.Export(_claims);
         created.Expire(_expired);
         foreach (var withdrawn in _withdrawn.Keys) created.Withdraw(withdrawn);

@@ -12,6 +12,7 @@ using Gateway.Nfs.Exports;
 using Gateway.Nfs.Locks;
 using Gateway.Nfs.Rpc;
 using Gateway.Nfs.V3;
+using Gateway.Nfs.V4;
 using Gateway.Replication.Links;
 using Gateway.Settings;
 using Gateway.Smb;
@@ -54,8 +55,9 @@ internal sealed class ProtocolServer : IAsyncDisposable
     /// <summary>Creates the server without ports. They are opened with the first volume.</summary>
     /// <exception cref="ExportException">The exports are invalid.</exception>
     public ProtocolServer(
-        GatewayOptions options, ClusterSecret secret, UserDirectory users, TimeProvider time, ILoggerFactory loggers)
+        GatewayOptions options, ClusterSecret secret, UserDirectory users, TimeProvider time, BackgroundLoops loops, ILoggerFactory loggers)
     {
+        Loops = loops;
         (_options, _secret, _users, _time, _loggers) = (options, secret, users, time, loggers);
         _memory = options.Memory.ForTransfers();
         _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
@@ -67,9 +69,10 @@ internal sealed class ProtocolServer : IAsyncDisposable
         _locks = new LockServer(_exports, time, loggers, options.LockRelayPort);
         var nfs = new Nfs3Program(_exports, time);
         Programs = [nfs, new NfsAclProgram(_exports, nfs.Changes, time), Mount, .. _locks.Programs, new RquotaProgram(_exports, time)];
+        Nfs4 = new Nfs4Server(_exports, secret.Cluster, time, loops, loggers.CreateLogger<Nfs4Server>());
         _security = new RpcSecurity(users, Limits, Metrics, time);
         _connections = new RpcConnectionHandler(
-            Programs, Limits, _memory, Metrics, time, loggers.CreateLogger<RpcConnectionHandler>(), _groups, _security)
+            [.. Programs, Nfs4.Program], Limits, _memory, Metrics, time, loggers.CreateLogger<RpcConnectionHandler>(), _groups, _security)
         {
             KnowsHostsByName = options.KnowsHostsByName,
         };
@@ -79,6 +82,9 @@ internal sealed class ProtocolServer : IAsyncDisposable
 
     public MountProgram Mount { get; }
 
+    public Nfs4Server Nfs4 { get; }
+
+    /// <summary>Those that the port mapper lists. Clients of NFS version 4 do not ask it.</summary>
     public IReadOnlyList<IRpcProgram> Programs { get; }
 
     /// <summary>Where clients reach NFS, MOUNT, NLM and NSM.</summary>
@@ -98,7 +104,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
     /// </summary>
     public Action<string, IPAddress>? ShareMissed { private get; init; }
 
-    public required BackgroundLoops Loops { get; init; }
+    public BackgroundLoops Loops { get; }
 
     public AuditTrail? Audit { private get; init => _security.Reports.Audit = field = value; }
 
@@ -158,6 +164,9 @@ internal sealed class ProtocolServer : IAsyncDisposable
     {
         await _groups.LearnAsync(cancellation);
         _locks.Open(tree);
+
+        // In this order, a connection that may use the files has been able to find the rows of its slots.
+        Nfs4.Open(volume, tree, _connections.NewestPeer);
         _exports.Open(volume, tree, _connections.NewestPeer);
         if (_endpoint is null) await ListenAsync(volume, tree, cancellation);
         else _smb?.Open(volume, tree);
@@ -172,7 +181,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
         _exports.Close(volume);
         _locks.Close(tree);
         _connections.AbortUsersOf(tree);
-        if (_smb is not null) await _smb.CloseAsync(volume, tree);
+        await Task.WhenAll(Nfs4.CloseAsync(tree), _smb is null ? Task.CompletedTask : _smb.CloseAsync(volume, tree).AsTask());
     }
 
     /// <summary>Accepts no more requests, and waits up to a second for running ones. Connections last until the volume closes.</summary>
@@ -193,6 +202,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
         if (_smb is not null) await _smb.DisposeAsync();
         if (_notices is not null) await _notices.DisposeAsync();
         await _locks.DisposeAsync();
+        await Nfs4.DisposeAsync();
         _connections.Dispose();
         _security.Dispose();
         Metrics.Dispose();

@@ -27,7 +27,7 @@ internal sealed class NfsAclProgram(ExportTable exports, Nfs3Changes changes, Ti
 
     public string Name => "nfs_acl";
 
-    public int ReplyBytesMax(uint version, uint procedure, ReadOnlySpan<byte> arguments) =>
+    public int ReplyBytesMax(uint version, uint procedure, ReadOnlyMemory<byte> arguments) =>
         (NfsAclProcedure)procedure == NfsAclProcedure.GetAcl ? SmallReplyBytes + ListBytesMax : SmallReplyBytes;
 
     public ValueTask<bool> KeepReplyAsync(RpcContext call) => new RequestKey(call).KeepReplyAsync(exports);

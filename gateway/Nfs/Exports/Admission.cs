@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Gateway.FileSystem;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Trees;
@@ -12,6 +13,8 @@ namespace Gateway.Nfs.Exports;
 /// </summary>
 internal sealed class Admission : IAdmission
 {
+    private const AccessRights ChangeRights = AccessRights.Modify | AccessRights.Extend | AccessRights.Delete;
+
     private readonly VolumeExports? _rules;
     private readonly FileTree? _past;
 
@@ -104,6 +107,30 @@ internal sealed class Admission : IAdmission
 
         var found = await Tree.Attributes.GetAsync(inode);
         return found.Status == FileStatus.Ok ? found.Attributes : null;
+    }
+
+    /// <summary>Reports which of the wanted rights the caller has. A read-only export takes those to change.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<AccessResult> AccessAsync(InodeId inode, AccessRights wanted, CancellationToken cancellation)
+    {
+        var result = await Tree.Security.AccessAsync(inode, wanted, Caller, cancellation);
+        return IsReadOnly ? result with { Granted = result.Granted & ~ChangeRights } : result;
+    }
+
+    /// <summary>A user who neither owns a file nor may read or write it may not lock others out of it.</summary>
+    public async ValueTask<(FileStatus Status, InodeType? Type)> CheckLockingAsync(InodeId inode, CancellationToken cancellation)
+    {
+        var access = await Tree.Security.AccessAsync(inode, AccessRights.Read | AccessRights.Modify, Caller, cancellation);
+        var isRefused = access is { Status: FileStatus.Ok, Granted: AccessRights.None } && access.Attributes?.Uid != Caller.Uid;
+        return (isRefused ? FileStatus.AccessDenied : access.Status, access.Attributes?.Type);
+    }
+
+    /// <summary>The space of the volume, or less if a quota or a claim limits the inode.</summary>
+    public async ValueTask<StatisticsResult> ReadSpaceAsync(InodeId inode, CancellationToken cancellation)
+    {
+        var found = await Tree.Attributes.GetStatisticsAsync(inode, cancellation);
+        var space = Tree.Quotas.Narrow(found.Statistics, inode, null);
+        return found with { Statistics = ClaimExports.DirectoryOf(ExportId) is > 0 and var claim ? Tree.Claims.Table.Describe(claim, space) : space };
     }
 
     private Nfs3Handle HandleOf(FileTree tree, InodeId inode)

@@ -62,6 +62,12 @@ internal sealed class ExportTable
     /// <summary>The exports of the volumes that are open here.</summary>
     public IReadOnlyList<Export> Exports => _state.Exports;
 
+    /// <summary>The root of NFS version 4, which leads to the exports of all volumes, and to their claims.</summary>
+    public PseudoDirectory PseudoRoot => _state.PseudoRoot;
+
+    /// <inheritdoc cref="State.LacksVolumes"/>
+    public bool LacksVolumes => _state.LacksVolumes;
+
     /// <summary>Declares a volume, served here or elsewhere. It gets the default export unless exports are configured explicitly.</summary>
     /// <param name="volume">Its name.</param>
     /// <param name="refuses">
@@ -217,7 +223,15 @@ internal sealed class ExportTable
     /// <param name="deniesWeak">False if the caller answers <see cref="Admission.TooWeak"/> itself.</param>
     public Admission Enter(RpcContext call, ReadOnlySpan<byte> handle, out InodeId inode, bool deniesWeak = true)
     {
-        inode = default;
+        var admission = Enter(call, handle, out inode, out var unmet);
+        if (admission == Admission.TooWeak && deniesWeak) WeakCalls.Deny(call, unmet!);
+        return admission;
+    }
+
+    /// <summary>The same for a caller that answers <see cref="Admission.TooWeak"/> itself, and needs the export for that.</summary>
+    public Admission Enter(RpcContext call, ReadOnlySpan<byte> handle, out InodeId inode, out Export? unmet)
+    {
+        (inode, unmet) = (default, null);
         if (!ExportHandle.IsWellFormed(handle)) return Admission.BadHandle;
 
         Span<byte> unbound = stackalloc byte[handle.Length];
@@ -236,8 +250,7 @@ internal sealed class ExportTable
             if (!volume.Tree.Handles.TryOpen(unbound, out inode) && !volume.Tree.TryOpenHistory(unbound, out past, out inode))
                 return Admission.BadHandle;
 
-            var admission = volume.Admit(exportId, call, out var unmet);
-            if (admission == Admission.TooWeak && deniesWeak) WeakCalls.Deny(call, unmet!);
+            var admission = volume.Admit(exportId, call, out unmet);
             return past is null ? admission : admission.To(past);
         }
 
@@ -277,6 +290,7 @@ internal sealed class ExportTable
                 .Select(export => new Export(export, open[export.Volume].Tree))];
             Volumes = [.. open.Select(one =>
                 new VolumeExports(one.Value, Exports.Where(export => export.Tree == one.Value.Tree), claimsOf(one.Key)))];
+            PseudoRoot = PseudoDirectory.Build(options, declared.Keys.Union(open.Keys).Select(volume => (volume, claimsOf(volume))));
             LacksVolumes = !declared.Keys.All(open.ContainsKey);
             Elsewhere = [.. options.Where(export => !open.ContainsKey(export.Volume)).Select(export =>
                 new ExportElsewhere(Export.PathOf(export), declared.GetValueOrDefault(export.Volume, _ => false)))];
@@ -285,6 +299,8 @@ internal sealed class ExportTable
         public IReadOnlyList<Export> Exports { get; }
 
         public VolumeExports[] Volumes { get; }
+
+        public PseudoDirectory PseudoRoot { get; }
 
         /// <summary>True if some volume is not open here. It may have claims, even without an export.</summary>
         public bool LacksVolumes { get; }

@@ -161,14 +161,6 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
         return (status, admission, inode);
     }
 
-    // A user who neither owns a file nor may read or write it may not lock others out of it.
-    private static async ValueTask<Nlm4Status> CheckAccessAsync(Admission admission, InodeId inode)
-    {
-        const AccessRights Useful = AccessRights.Read | AccessRights.Modify | AccessRights.Extend;
-        var access = await admission.Tree.Security.AccessAsync(inode, Useful, admission.Caller);
-        if (access.Status != FileStatus.Ok) return access.Status.ToNlm4();
-        if ((access.Granted & Useful) != 0) return Nlm4Status.Granted;
-
-        return access.Attributes?.Uid == admission.Caller.Uid ? Nlm4Status.Granted : Nlm4Status.Failed;
-    }
+    private static async ValueTask<Nlm4Status> CheckAccessAsync(Admission admission, InodeId inode) =>
+        (await admission.CheckLockingAsync(inode, CancellationToken.None)).Status.ToNlm4();
 }

@@ -23,7 +23,7 @@ internal sealed class PortmapProgram(PortmapRegistry registry, TimeProvider time
 
     public bool TakesDatagrams => true;
 
-    public int ReplyBytesMax(uint version, uint procedure, ReadOnlySpan<byte> arguments) => 64 << 10;
+    public int ReplyBytesMax(uint version, uint procedure, ReadOnlyMemory<byte> arguments) => 64 << 10;
 
     public ValueTask<RpcAcceptStatus> DispatchAsync(RpcContext call) =>
         new(call.Version == PortmapProtocol.PortmapVersion ? Portmap(call) : Rpcbind(call));

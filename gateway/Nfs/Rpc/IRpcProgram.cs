@@ -30,7 +30,7 @@ internal interface IRpcProgram
     /// Upper bound in bytes of the results this call may write. It is reserved before the call starts, so that
     /// a client which asks for much and reads nothing cannot grow the process.
     /// </summary>
-    int ReplyBytesMax(uint version, uint procedure, ReadOnlySpan<byte> arguments) => 4096;
+    int ReplyBytesMax(uint version, uint procedure, ReadOnlyMemory<byte> arguments) => 4096;
 
     /// <summary>
     /// The call is about to be refused, and its client will repeat it under another transaction id. Keeps a reply that an earlier owner

@@ -75,6 +75,13 @@ internal sealed class ReplyBuffer : XdrWriter
         WriteMark(messageBytes);
     }
 
+    /// <summary>What was written is a whole message: puts the record mark in front of it.</summary>
+    internal void SealWritten()
+    {
+        _start -= RecordMark.Bytes;
+        WriteMark(Length);
+    }
+
     /// <summary>Discards the results: the whole message is what <paramref name="message"/> holds.</summary>
     internal void Seal(ReadOnlySpan<byte> message)
     {

@@ -12,6 +12,7 @@ internal sealed class RpcConnection : IDisposable
     private readonly TcpConnection _connection;
     private readonly RecordAssembler _assembler;
     private readonly RpcReplies _replies;
+    private readonly RpcCallbacks _callbacks;
     private readonly LongCalls _longCalls;
     private readonly MessageReader<RpcContext, RpcContext> _reader;
     private readonly CredentialCache _credentials = new();
@@ -29,6 +30,7 @@ internal sealed class RpcConnection : IDisposable
         _reader = new MessageReader<RpcContext, RpcContext>(connection, _assembler, _replies, server.RequestBudget, server.Time);
         _completed = OnCompleted;
         Peer = server.CreatePeer(id, connection);
+        Peer.Callbacks = _callbacks = new RpcCallbacks(server, _replies);
     }
 
     public RpcPeer Peer { get; }
@@ -53,6 +55,8 @@ internal sealed class RpcConnection : IDisposable
         finally
         {
             if (_assembler.TakePartial() is { } partial) _server.Discard(partial);
+
+            _callbacks.Close();
 
             // A peer that has closed only its sending side still gets its replies.
             await _replies.DrainAsync();
@@ -106,8 +110,9 @@ internal sealed class RpcConnection : IDisposable
         var routing = _server.Programs.Route(call, _credentials, out var program);
         if (routing == RpcRouting.Unanswerable)
         {
+            var isReply = _callbacks.TryComplete(call.Record);
             _server.Discard(call);
-            throw new ProtocolViolationException("A record is not an RPC call.");
+            return isReply ? default : throw new ProtocolViolationException("A record is not an RPC call.");
         }
 
         if (routing == RpcRouting.StartsTls) return _server.StartTlsAsync(call, _connection, _replies, _reader.HasUnread);
@@ -119,7 +124,7 @@ internal sealed class RpcConnection : IDisposable
             return default;
         }
 
-        var replyBytes = program.ReplyBytesMax(call.Version, call.Procedure, call.Arguments.Span);
+        var replyBytes = program.ReplyBytesMax(call.Version, call.Procedure, call.Arguments);
         replyBytes = Math.Clamp(replyBytes, 0, RpcLimits.ReplyBytesMax);
         var room = _replies.TakeRoomAsync(replyBytes, _server.ReplyBudget, _abort.Token);
         if (!room.IsCompletedSuccessfully) return StartLaterAsync(room, call, program, replyBytes);

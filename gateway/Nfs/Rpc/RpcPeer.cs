@@ -44,6 +44,9 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     /// <summary>The host has shown a certificate of the authority for clients.</summary>
     public bool HasCertificate { get; private set; }
 
+    /// <summary>Null once the connection has ended, and for datagrams.</summary>
+    public RpcCallbacks? Callbacks { get; internal set; }
+
     public bool IsAlive => !_closed;
 
     public bool IsLoopback => IPAddress.IsLoopback(Address);
@@ -82,5 +85,5 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     /// <summary>No call may be running.</summary>
     internal void NoteTls(bool hasCertificate) => (UsesTls, HasCertificate) = (true, hasCertificate);
 
-    internal void Close() => _closed = true;
+    internal void Close() => (_closed, Callbacks) = (true, null);
 }

@@ -69,7 +69,8 @@ internal sealed class RpcPrograms
 
     private RpcRouting RouteUnknownContext(RpcContext call, out IRpcProgram? program)
     {
-        var called = Array.Find(_programs, known => known.Program.Number == call.Program).Program;
+        var called = Array.Find(_programs, known => known.Program.Number == call.Program && known.Program.SupportsVersion(call.Version))
+            .Program;
         program = called is null ? null : new UnknownContext(called);
         return program is null ? call.Deny(RpcAuthStatus.GssCredentialProblem) : RpcRouting.Program;
     }
@@ -87,26 +88,28 @@ internal sealed class RpcPrograms
         };
     }
 
+    // The versions of NFS are separate programs with one number.
     private RpcRouting Find(RpcContext call, out IRpcProgram? found)
     {
         found = null;
+        var (min, max) = (uint.MaxValue, 0u);
         foreach (var (program, counters) in _programs)
         {
-            if (program.Number != call.Program) continue;
-            if (!program.SupportsVersion(call.Version)) return AnswerMismatch(call, program);
-
+            if (program.Number != call.Program || !program.SupportsVersion(program.VersionMin)) continue;
+            (min, max) = (Math.Min(min, program.VersionMin), Math.Max(max, program.VersionMax));
+            if (!program.SupportsVersion(call.Version)) continue;
             call.Counters = counters;
             found = program;
             return RpcRouting.Program;
         }
 
-        return call.Answer(RpcAcceptStatus.ProgramUnavailable);
+        return min > max ? call.Answer(RpcAcceptStatus.ProgramUnavailable) : AnswerMismatch(call, min, max);
     }
 
-    private static RpcRouting AnswerMismatch(RpcContext call, IRpcProgram program)
+    private static RpcRouting AnswerMismatch(RpcContext call, uint min, uint max)
     {
         Span<byte> message = stackalloc byte[RpcReply.HeaderBytesMax];
-        call.Output.SealAccepted(message[..RpcReply.WriteProgramMismatch(message, call.Xid, program.VersionMin, program.VersionMax)]);
+        call.Output.SealAccepted(message[..RpcReply.WriteProgramMismatch(message, call.Xid, min, max)]);
         return RpcRouting.Answered;
     }
 }

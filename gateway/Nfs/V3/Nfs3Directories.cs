@@ -11,15 +11,6 @@ namespace Gateway.Nfs.V3;
 /// <summary>READDIR and READDIRPLUS: RFC 1813 §3.3.16, §3.3.17.</summary>
 internal sealed class Nfs3Directories(ExportTable exports)
 {
-    /// <summary>
-    /// The verifier of a listing without an end. Cookies stay valid for ever, so zero is accepted too: clients send it with a cookie that
-    /// they have kept.
-    /// </summary>
-    private const ulong OpenVerifier = 1;
-
-    /// <summary>Any other verifier has this bit, and below it the cookie before which its listing ends (ADR 58).</summary>
-    private const ulong HasEnd = 1UL << 56;
-
     public ValueTask<RpcAcceptStatus> ReadDirAsync(RpcContext call)
     {
         if (!ReadDirArgs.TryParse(call.Arguments.Span, out var args)) return new(RpcAcceptStatus.GarbageArguments);
@@ -55,7 +46,7 @@ internal sealed class Nfs3Directories(ExportTable exports)
         RpcContext call, Admission at, InodeId directory, DirectoryRequest request)
     {
         var status = at.Outcome.ToNfs3();
-        if (status == Nfs3Status.Ok && request.Cookie != 0 && request is { Verifier: not (0 or OpenVerifier), EndCookie: 0 })
+        if (status == Nfs3Status.Ok && !ListingVerifier.IsKnown(request.Cookie, request.Verifier))
             status = Nfs3Status.BadCookie;
         if (status == Nfs3Status.Ok && request.CountMax < DirectoryListWriter.EmptyBytes)
             status = Nfs3Status.TooSmall;
@@ -95,9 +86,6 @@ internal sealed class Nfs3Directories(ExportTable exports)
         public required uint DirectoryCount { get; init; }
 
         public required bool Plus { get; init; }
-
-        /// <summary>0 if the verifier has none.</summary>
-        public ulong EndCookie => Verifier is > HasEnd and < 2 * HasEnd ? Verifier - HasEnd : 0;
     }
 
     /// <summary>Encodes entries into the reply while the file system walks over them.</summary>
@@ -115,10 +103,9 @@ internal sealed class Nfs3Directories(ExportTable exports)
 
         public override ulong ChooseEnd(ulong proposed)
         {
-            // A cookie beyond the end is not from the listing of this verifier.
-            var end = request.Cookie != 0 && request.Cookie < request.EndCookie ? request.EndCookie : proposed;
+            var end = ListingVerifier.ChooseEnd(request.Cookie, request.Verifier, proposed);
             Writer = DirectoryListWriter.Begin(
-                output, end < HasEnd ? HasEnd + end : OpenVerifier, Math.Min(request.CountMax, Nfs3Protocol.TransferBytesMax),
+                output, ListingVerifier.Of(end), Math.Min(request.CountMax, Nfs3Protocol.TransferBytesMax),
                 request.DirectoryCount);
             return end;
         }

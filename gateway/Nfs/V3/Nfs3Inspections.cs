@@ -10,8 +10,6 @@ namespace Gateway.Nfs.V3;
 /// <summary>GETATTR and ACCESS: RFC 1813 §3.3.1 and §3.3.4.</summary>
 internal sealed class Nfs3Inspections(ExportTable exports)
 {
-    private const AccessRights ChangeRights = AccessRights.Modify | AccessRights.Extend | AccessRights.Delete;
-
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<RpcAcceptStatus> GetAttrAsync(RpcContext call)
     {
@@ -44,13 +42,12 @@ internal sealed class Nfs3Inspections(ExportTable exports)
             return RpcAcceptStatus.Success;
         }
 
-        var result = await at.Tree.Security.AccessAsync(inode, wanted, at.Caller, call.Aborted);
-        var granted = at.IsReadOnly ? result.Granted & ~ChangeRights : result.Granted;
+        var result = await at.AccessAsync(inode, wanted, call.Aborted);
         new AccessRes
         {
             Status = result.Status.ToNfs3(),
             Attributes = result.Attributes?.ToNfs3(),
-            Access = (Nfs3AccessBits)granted,
+            Access = (Nfs3AccessBits)result.Granted,
         }.Write(call.Output);
         return RpcAcceptStatus.Success;
     }

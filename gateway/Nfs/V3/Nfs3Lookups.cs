@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Exports;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
@@ -23,12 +22,7 @@ internal sealed class Nfs3Lookups(ExportTable exports)
             return RpcAcceptStatus.Success;
         }
 
-        var mayLeave = at.IsConfined && FileName.IsDotDot(args.Name);
-        var found = await at.Tree.Directories.LookupAsync(directory, args.Name, at.Caller, call.Aborted);
-        if (mayLeave && found.Status == FileStatus.Ok) found = await ConfineAsync(at, directory, found, call.Aborted);
-
-        // A claim has no .snapshots: history is that of the whole volume.
-        if (found.Attributes.Into is not null && at.Export is { IsClaim: true }) found = found with { Status = FileStatus.NoEntry };
+        var found = await at.LookupAsync(directory, args.Name, call.Aborted);
         var ok = found.Status == FileStatus.Ok;
         new LookupRes
         {
@@ -61,26 +55,4 @@ internal sealed class Nfs3Lookups(ExportTable exports)
         }.Write(call.Output);
         return RpcAcceptStatus.Success;
     }
-
-    /// <summary>
-    /// Keeps ".." inside the export. A directory is its own parent if it is the exported one, if it has been moved out of that, or if it
-    /// was elsewhere at the point in time that is being viewed.
-    /// </summary>
-    /// <param name="at">Of an export that is not the whole volume.</param>
-    /// <param name="found">The successful lookup of ".." in the directory.</param>
-    private static async ValueTask<LookupResult> ConfineAsync(
-        Admission at, InodeId directory, LookupResult found, CancellationToken cancellation)
-    {
-        var root = await RootWalk.FindAsync(at.Export!.Tree, at.Export.DirectoryNames, cancellation);
-        if (root.Status == FileStatus.Unavailable) return found with { Status = root.Status };
-
-        var isInside = root.Status == FileStatus.Ok
-            && !at.HandleOf(directory).Equals(at.Export.HandleOf(root.Tree, root.Inode))
-            && Contains(root, FileTree.Of(found.Attributes) ?? at.Tree, found.Attributes.Inode);
-        return isInside ? found : found with { Attributes = found.Directory!.Value };
-    }
-
-    // A synthetic parent refers to the same directory as its child, which the client already has.
-    private static bool Contains(in ServedRoot root, FileTree tree, InodeId parent) =>
-        RootWalk.IsVirtual(tree) || ((tree.IsHistorical || !root.Tree.IsHistorical) && tree.Opens.Names.IsWithin(parent, root.Stored));
 }

@@ -54,7 +54,7 @@ internal sealed class Nfs3Program : IRpcProgram
 
     public string Name => "nfs";
 
-    public int ReplyBytesMax(uint version, uint procedure, ReadOnlySpan<byte> arguments)
+    public int ReplyBytesMax(uint version, uint procedure, ReadOnlyMemory<byte> arguments)
     {
         switch ((Nfs3Procedure)procedure)
         {
@@ -63,7 +63,7 @@ internal sealed class Nfs3Program : IRpcProgram
             case Nfs3Procedure.ReadDirPlus:
                 // The count to reserve for is the last argument of all three.
                 if (arguments.Length < sizeof(uint)) return SmallReplyBytes;
-                var count = BinaryPrimitives.ReadUInt32BigEndian(arguments[^sizeof(uint)..]);
+                var count = BinaryPrimitives.ReadUInt32BigEndian(arguments.Span[^sizeof(uint)..]);
                 return SmallReplyBytes + (int)Math.Min(count, Nfs3Protocol.TransferBytesMax);
 
             case Nfs3Procedure.ReadLink:

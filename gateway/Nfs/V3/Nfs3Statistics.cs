@@ -26,9 +26,8 @@ internal sealed class Nfs3Statistics(ExportTable exports)
             return RpcAcceptStatus.Success;
         }
 
-        var found = await at.Tree.Attributes.GetStatisticsAsync(inode, call.Aborted);
-        var space = at.Tree.Quotas.Narrow(found.Statistics, inode, null);
-        if (ClaimExports.DirectoryOf(at.ExportId) is > 0 and var claim) space = at.Tree.Claims.Table.Describe(claim, space);
+        var found = await at.ReadSpaceAsync(inode, call.Aborted);
+        var space = found.Statistics;
         new FsStatRes
         {
             Status = found.Status.ToNfs3(),

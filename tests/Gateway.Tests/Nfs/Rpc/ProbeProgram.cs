@@ -41,10 +41,10 @@ internal sealed class ProbeProgram : IRpcProgram
     /// <summary>Lets the <see cref="Wait"/> calls with this number continue.</summary>
     public void Open(uint gate) => Gate(gate).TrySetResult();
 
-    public int ReplyBytesMax(uint version, uint procedure, ReadOnlySpan<byte> arguments) =>
+    public int ReplyBytesMax(uint version, uint procedure, ReadOnlyMemory<byte> arguments) =>
         procedure switch
         {
-            Fill when arguments.Length == 4 => (int)BinaryPrimitives.ReadUInt32BigEndian(arguments) + 64,
+            Fill when arguments.Length == 4 => (int)BinaryPrimitives.ReadUInt32BigEndian(arguments.Span) + 64,
             Echo or EchoLater => arguments.Length + 64,
             _ => 256,
         };

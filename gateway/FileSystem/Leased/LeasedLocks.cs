@@ -1,0 +1,130 @@
+using Gateway.FileSystem.Locks;
+using Gateway.FileSystem.Opens;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Leased;
+
+/// <summary>
+/// The byte-range locks of NFSv4 clients. They are those of <see cref="ByteRangeLocks"/>, with a state for each owner that changes in the
+/// same mutation. Thread-safe.
+/// </summary>
+internal sealed class LeasedLocks(LeasedStates states, OpenTable others)
+{
+    private LeasedTable Table => states.Table;
+
+    /// <param name="open">The number of the open through which it is taken.</param>
+    /// <param name="handle">For a client that waits if it is refused: its handle of the file. Otherwise null.</param>
+    /// <param name="record">Called in the mutation that grants the lock.</param>
+    public ValueTask<LockResult> LockAsync(
+        LockRequest request, ulong client, ulong open, byte[]? handle, Action<MutationContext, StateId> record)
+    {
+        lock (Table.Sync)
+        {
+            if (Table.Find(request.Inode, StateKind.Locks, request.Owner) is null && !Table.HasRoom(client, request.Inode.Number))
+                return new(new LockResult(FileStatus.LockLimit, null));
+        }
+
+        return others.Tree.Locks.LockAsync(request, (rows, status) =>
+        {
+            if (status == FileStatus.Ok) record(rows, NoteChange(rows, request, client, open));
+            else if (status == FileStatus.LockConflict && handle is not null) NoteWait(rows, request, client, handle);
+        });
+    }
+
+    /// <param name="record">Called in the mutation.</param>
+    public ValueTask<FileStatus> UnlockAsync(LeasedState locks, LockRange range, Action<MutationContext, StateId> record)
+    {
+        var request = new LockRequest(locks.File, locks.Owner, range, Exclusive: false);
+        return others.Tree.Locks.UnlockAsync(request, (rows, status) =>
+        {
+            if (status == FileStatus.Ok) record(rows, NoteChange(rows, request, locks.Client, locks.Open));
+        });
+    }
+
+    /// <summary>True if the committed rows show that the owner has all of the lock. A client may reclaim only that.</summary>
+    public bool IsHeld(LockRequest request)
+    {
+        using var rows = others.Store.OpenSnapshot();
+        return LockRows.ReadLocks(rows, request.Inode).Exists(held =>
+            held.Lock.Owner.Equals(request.Owner) && (held.Lock.Exclusive || !request.Exclusive)
+            && held.Lock.Range.Start <= request.Range.Start && held.Lock.Range.Last >= request.Range.Last);
+    }
+
+    /// <summary>Ends a state without locks. It excludes nobody, so its row goes later. False if it has locks.</summary>
+    public bool TryFree(LeasedState locks)
+    {
+        lock (Table.Sync)
+        {
+            if (locks.HasLocks) return false;
+            Table.Remove(locks);
+            states.SaveLater(locks);
+            return true;
+        }
+    }
+
+    /// <summary>Before a lock of any protocol is taken or tested: takes conflicting ones from silent clients.</summary>
+    public async ValueTask YieldAsync(LockRequest request)
+    {
+        if (Table.Count == 0 || states.Keeper is not { } keeper) return;
+        if (!Table.List(request.Inode.Number, state => state.HasLocks).Exists(state => keeper.IsSilent(state.Client))) return;
+        HashSet<LockOwner> inWay;
+        using (var rows = others.Store.OpenSnapshot())
+            inWay = [.. LockRows.ReadLocks(rows, request.Inode).Where(held => held.Lock.ConflictsWith(request)).Select(held => held.Lock.Owner)];
+        await states.RevokeAsync(request.Inode, state => state.HasLocks && inWay.Contains(state.Owner));
+    }
+
+    /// <summary>Call when a lock of the file was released, by any protocol.</summary>
+    public void NoteRelease(ulong file)
+    {
+        if (Table.Count == 0 || states.Keeper is not { } keeper) return;
+        Table.List(file, state => state.Kind == StateKind.Wait).ForEach(keeper.Notify);
+    }
+
+    private StateId NoteChange(MutationContext rows, LockRequest request, ulong client, ulong open)
+    {
+        var hasLocks = LockRows.ReadLocks(rows, request.Inode).Exists(held => held.Lock.Owner.Equals(request.Owner));
+        lock (Table.Sync)
+        {
+            if (Table.Find(request.Inode, StateKind.Wait, request.Owner) is { } wait) Erase(rows, wait);
+            var state = FindOwn(rows, StateKind.Locks, request, client)
+                ?? Table.Add(new LeasedState(StateKind.Locks, Table.NextNumber(), client, request.Inode, request.Owner));
+            (state.Open, state.HasLocks) = (open, hasLocks);
+            state.Advance();
+            LeasedRows.Put(rows, state);
+            return state.Id;
+        }
+    }
+
+    // Without room, the client finds out by asking again.
+    private void NoteWait(MutationContext rows, LockRequest request, ulong client, byte[] handle)
+    {
+        lock (Table.Sync)
+        {
+            var wait = FindOwn(rows, StateKind.Wait, request, client);
+            if (wait is null && Table.HasRoom(client, request.Inode.Number))
+            {
+                wait = new LeasedState(StateKind.Wait, Table.NextNumber(), client, request.Inode, request.Owner) { Handle = handle };
+                Table.Add(wait).Advance();
+                LeasedRows.Put(rows, wait);
+            }
+
+            wait?.AskedAt = states.Clock.GetTimestamp();
+        }
+    }
+
+    // The state of an earlier id of the client makes room for a new one, which gets its locks.
+    private LeasedState? FindOwn(MutationContext rows, StateKind kind, LockRequest request, ulong client)
+    {
+        var state = Table.Find(request.Inode, kind, request.Owner);
+        if (state is null || state.Client == client) return state;
+        Erase(rows, state);
+        return null;
+    }
+
+    private void Erase(MutationContext rows, LeasedState state)
+    {
+        LeasedRows.Delete(rows, state);
+        state.HasLocks = false;
+        Table.Remove(state);
+    }
+}

@@ -1,0 +1,113 @@
+using System.Runtime.CompilerServices;
+using Gateway.FileSystem;
+using Gateway.FileSystem.Names;
+using Gateway.Nfs.Exports;
+using Gateway.Nfs.V4.Attributes;
+using Gateway.Protocol.Nfs4;
+using Gateway.Protocol.Wire;
+
+namespace Gateway.Nfs.V4.Files;
+
+/// <summary>READDIR, RFC 8881 §18.23. Cookies and verifiers are those of version 3, and "." and ".." are left out.</summary>
+internal static class DirectoryOperations
+{
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public static async ValueTask<Nfs4Status> ReadDirAsync(Compound compound)
+    {
+        var (args, place) = (ReadDir4Args.Read(ref compound.Input), compound.Current);
+        if (args.Wanted.Overlaps(AttributeWriter.WriteOnly)) return Nfs4Status.Invalid;
+        if (args.Cookie is FileSystemLimits.CookieOfSelf or FileSystemLimits.CookieOfParent) return Nfs4Status.BadCookie;
+        if (!ListingVerifier.IsKnown(args.Cookie, args.Verifier)) return Nfs4Status.NotSame;
+        if (args.BytesMax < ReadDir4Args.EmptyBytes) return Nfs4Status.TooSmall;
+        var list = new EntryList(compound, args with { Wanted = args.Wanted.Intersect(AttributeWriter.OfEntries(compound.MinorVersion)) });
+        if (place.Pseudo is { } pseudo) return list.End(await ListAsync(compound, pseudo, args, list));
+        if (args.Wanted.Overlaps(AttributeWriter.Space)) list.Space = (await place.At.ReadSpaceAsync(place.Inode, compound.Call.Aborted)).Statistics;
+        var read = await place.Tree.Directories.ListAsync(place.Inode, args.Cookie, list, place.At.Caller, compound.Call.Aborted);
+        return read.Status == FileStatus.Ok ? list.End(read.EndOfDirectory) : read.Status.ToNfs4();
+    }
+
+    // True at the end. An export that is elsewhere is left out, and one that cannot be entered has only its error.
+    private static async ValueTask<bool> ListAsync(Compound compound, PseudoDirectory pseudo, ReadDir4Args args, EntryList list)
+    {
+        list.ChooseEnd(ulong.MaxValue);
+        foreach (var (index, child) in pseudo.List(compound.Call.Peer))
+        {
+            var cookie = FileSystemLimits.FirstEntryCookie + (ulong)index;
+            if (cookie > args.Cookie && await DescribeAsync(compound, child, args.Wanted) is { } described
+                && !list.TryAdd(cookie, child.Path[^1], described))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static async ValueTask<Described?> DescribeAsync(Compound compound, PseudoDirectory child, Nfs4Bitmap wanted)
+    {
+        var pseudo = Described.Of(child);
+        if (!child.IsExportFor(compound.Call.Peer)) return pseudo;
+        var export = compound.Exports.Exports.FirstOrDefault(one => one.PathNames.Count == child.Path.Count && ExportPath.IsPrefix(one.PathNames, child.Path));
+        if (export is null) return null;
+        var (status, root) = await PathOperations.EnterAsync(compound, export);
+        if (status == Nfs4Status.Ok && root.Unmet is not null) status = Nfs4Status.WrongSecurity;
+        var described = status == Nfs4Status.Ok ? await Described.ReadAsync(root, wanted, compound.Call.Aborted) : new() { Status = status };
+        return described.Status == Nfs4Status.Ok ? described : pseudo with { Status = described.Status };
+    }
+
+    /// <summary>Encodes entries into the reply while the file system walks over them.</summary>
+    private sealed class EntryList(Compound compound, ReadDir4Args args) : DirectoryVisitor
+    {
+        private readonly XdrWriter _output = compound.Output;
+        private readonly int _end = compound.Output.Length + FindRoom(compound, args);
+        private readonly bool _wantsHandles = args.Wanted.Has(Nfs4Attr.FileHandle);
+        private int _count;
+
+        public override bool WantsAttributes => true;
+
+        public FileSystemStatistics Space { get; set; }
+
+        public override ulong ChooseEnd(ulong proposed)
+        {
+            var end = ListingVerifier.ChooseEnd(args.Cookie, args.Verifier, proposed);
+            _output.WriteUInt64(ListingVerifier.Of(end));
+            return end;
+        }
+
+        public override bool Visit(in DirectoryEntry entry)
+        {
+            if (entry.Cookie < FileSystemLimits.FirstEntryCookie) return true;
+            var inode = entry.Attributes!.Value;
+            var handle = _wantsHandles ? compound.Current.At.HandleOf(inode) : default;
+            return TryAdd(entry.Cookie, entry.Name, new Described { Inode = inode, Handle = handle, Space = Space });
+        }
+
+        public bool TryAdd(ulong cookie, ReadOnlySpan<byte> name, in Described described)
+        {
+            var start = _output.Length;
+            _output.WriteBoolean(true);
+            _output.WriteUInt64(cookie);
+            _output.WriteOpaque(name);
+            var wanted = described.Status == Nfs4Status.Ok ? args.Wanted : args.Wanted.Intersect(AttributeWriter.OfErrors);
+            AttributeWriter.Write(_output, wanted, described, compound.MinorVersion);
+            var fits = _output.Length + (2 * sizeof(uint)) <= _end;
+            if (fits) _count++;
+            else _output.Truncate(start);
+            return fits;
+        }
+
+        // An empty list would look like the end of the directory.
+        public Nfs4Status End(bool isAtEnd)
+        {
+            _output.WriteBoolean(false);
+            _output.WriteBoolean(isAtEnd);
+            return _count == 0 && !isAtEnd ? Nfs4Status.TooSmall : Nfs4Status.Ok;
+        }
+
+        private static int FindRoom(Compound compound, in ReadDir4Args args)
+        {
+            var left = compound.Slot.Session!.Fore.ReplyBytesMax - (long)RpcReply.AcceptedBytes - compound.Output.Length;
+            return (int)Math.Min(Math.Min(args.BytesMax, Nfs4Protocol.TransferBytesMax), left);
+        }
+    }
+}

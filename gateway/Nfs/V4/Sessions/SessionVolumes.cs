@@ -1,0 +1,88 @@
+using System.Net;
+using Gateway.FileSystem.Trees;
+using Gateway.Nfs.Exports;
+using Gateway.Nfs.Rpc;
+using Gateway.Protocol.Nfs4;
+
+namespace Gateway.Nfs.V4.Sessions;
+
+/// <summary>The open volumes as sessions see them: which has the rows of a new client, and for how long all were served. Any thread.</summary>
+internal sealed class SessionVolumes(ExportTable exports, TimeProvider time)
+{
+    /// <summary>The volumes of one address come and go within this time of each other.</summary>
+    private static readonly TimeSpan MoveMax = TimeSpan.FromSeconds(30);
+
+    /// <summary>A volume that was not confirmed for so long may have been out of reach of its clients.</summary>
+    private static readonly TimeSpan GapMax = TimeSpan.FromSeconds(5);
+
+    private volatile HomeVolume[] _all = [];
+    private long _changedAt = time.GetTimestamp();
+    private long _servedSince = time.GetTimestamp();
+
+    /// <summary>The oldest first.</summary>
+    public IReadOnlyList<HomeVolume> All => _all;
+
+    /// <summary>The name of the volume whose owner has a service address; null for another address.</summary>
+    public Func<IPAddress, string?> CarrierOf { get; set; } = _ => null;
+
+    /// <summary>An unknown client may be in a volume that is on its way here, or has just left with the address.</summary>
+    public bool AreMoving => exports.LacksVolumes && time.GetElapsedTime(Interlocked.Read(ref _changedAt)) < MoveMax;
+
+    /// <summary>For how long clients have been able to renew their leases without a break.</summary>
+    public TimeSpan ServedFor => Array.Exists(_all, HasGap) ? TimeSpan.Zero : time.GetElapsedTime(Interlocked.Read(ref _servedSince));
+
+    public void Add(HomeVolume volume)
+    {
+        volume.ConfirmedAt = time.GetTimestamp();
+        Replace([.. _all.Append(volume).OrderBy(one => (one.Tree.Root.Generation, one.Tree.VolumeId))]);
+    }
+
+    public void Remove(FileTree tree) => Replace(Array.FindAll(_all, volume => volume.Tree != tree));
+
+    /// <summary>Call regularly while there are leases, each time the ownership of the volume has been confirmed.</summary>
+    public void NoteServing(HomeVolume volume)
+    {
+        if (HasGap(volume)) Interlocked.Exchange(ref _servedSince, time.GetTimestamp());
+        volume.ConfirmedAt = time.GetTimestamp();
+    }
+
+    /// <summary>Null if the volume for the address that the peer has reached is not open here.</summary>
+    public HomeVolume? FindHome(RpcPeer peer) =>
+        CarrierOf(peer.LocalAddress) is { } name ? Array.Find(_all, volume => volume.Name == name) : _all.FirstOrDefault();
+
+    /// <summary>Says that a client or session is unknown, but only if that is certain. The client then gives up its requests.</summary>
+    public async ValueTask<Nfs4Status> RefuseUnknownAsync(Compound compound, Nfs4Status status) =>
+        !AreMoving && FindHome(compound.Call.Peer) is { } home && await home.Tree.ConfirmOwnedAsync(compound.Call.Aborted) && !AreMoving
+            ? status
+            : compound.Disconnect();
+
+    private bool HasGap(HomeVolume volume) => time.GetElapsedTime(volume.ConfirmedAt) > GapMax;
+
+    private void Replace(HomeVolume[] all)
+    {
+        Interlocked.Exchange(ref _servedSince, time.GetTimestamp());
+        Interlocked.Exchange(ref _changedAt, time.GetTimestamp());
+        _all = all;
+    }
+}
+
+/// <summary>An open volume, which may have the rows of clients.</summary>
+/// <param name="newestPeer">The <see cref="RpcPeer.Id"/> of the last connection that existed when it was opened.</param>
+internal sealed class HomeVolume(string name, FileTree tree, long newestPeer)
+{
+    private long _confirmedAt;
+
+    public string Name => name;
+
+    public FileTree Tree => tree;
+
+    public long ConfirmedAt { get => Interlocked.Read(ref _confirmedAt); set => Interlocked.Exchange(ref _confirmedAt, value); }
+
+    public long SlotsSweptAt { get; set; }
+
+    /// <summary>Its last round of work in the background.</summary>
+    public Task Upkeep { get; set; } = Task.CompletedTask;
+
+    /// <inheritdoc cref="VolumeExports.IsOlder"/>
+    public bool IsOlder(RpcPeer peer) => peer.Id <= newestPeer;
+}
