@@ -64,6 +64,7 @@ public sealed class UpgradeTests : IAsyncDisposable
     [TestCase("8dbc575", 6)]
     [TestCase("124b359", 7)]
     [TestCase("ebe1802c", 8)]
+    [TestCase("596f019d", 9)]
     public async Task The_later_formats_open_too(string commit, int format)
     {
         Directory.Delete(_directory, recursive: true);

@@ -13,7 +13,7 @@ public sealed class ClusterFormatsTests
 {
     private const string Format1 = """{"address":"10.0.0.1:2049"}""";
     private const string Format2 = """{"address":"10.0.0.1:2049","knowsQuotas":true}""";
-    private const string Format9 = """{"address":"10.0.0.1:2049","knowsQuotas":true,"format":9,"version":"9.0","more":1}""";
+    private const string Format99 = """{"address":"10.0.0.1:2049","knowsQuotas":true,"format":99,"version":"99.0","more":1}""";
 
     private static readonly FormatNeed History = new("history", 2);
     private static readonly FormatNeed Newest = new("the feature", FormatNeed.Newest);
@@ -35,7 +35,7 @@ public sealed class ClusterFormatsTests
 
     [TestCase(Format1, false, false)]
     [TestCase(Format2, true, false)]
-    [TestCase(Format9, true, true)]
+    [TestCase(Format99, true, true)]
     [TestCase("[]", false, false)]
     public async Task A_gateway_is_known_by_what_it_announces(string presence, bool knowsHistory, bool knowsNewest)
     {
@@ -52,12 +52,12 @@ public sealed class ClusterFormatsTests
 
         var refusal = (await Assert.ThrowsAsync<OperationException>(() => formats.RequireAsync(Newest, default)))!;
         Assert.That(refusal.Code, Is.EqualTo(ErrorCode.Conflict));
-        Assert.That(refusal.Message, Is.EqualTo("the feature needs Nasgate 0.9, but gateway a (stopped) has an older version"));
+        Assert.That(refusal.Message, Is.EqualTo("the feature needs Nasgate 0.10, but gateway a (stopped) has an older version"));
         Assert.That(refusal.Hint, Does.Contain("nasgate gateway remove a"));
         Assert.That(await formats.TryRaiseAsync(Control, Newest, default), Is.False);
         Assert.That(await ClusterFormatAsync(), Is.EqualTo(1), "the older gateway may still start");
 
-        await using var upgraded = await AnnounceAsync("a", Format9);
+        await using var upgraded = await AnnounceAsync("a", Format99);
         await formats.RequireAsync(Newest, default);
         await UntilRaisedAsync();
     }
@@ -77,7 +77,7 @@ public sealed class ClusterFormatsTests
     [Test]
     public async Task Only_a_stopped_gateway_can_be_removed()
     {
-        await using var running = await AnnounceAsync("c", Format9);
+        await using var running = await AnnounceAsync("c", Format99);
         await using var formats = await StartAsync(stopped: "a");
         Assert.That(() => formats.ForgetGatewayAsync("c", default), Throws.TypeOf<OperationException>().With.Message.Contains("is running"));
 
