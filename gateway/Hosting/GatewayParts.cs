@@ -29,6 +29,8 @@ internal sealed record GatewayParts(
 
     public required ReadsWatch Reads { get; init; }
 
+    public required Nfs4Watch Nfs4 { get; init; }
+
     public required ClusterFormats Formats { get; init; }
 
     public required ServiceAddresses Addresses { get; init; }

@@ -24,7 +24,9 @@ internal sealed class SettingCommands(Verbs verbs)
         return new Command("setting", "Manage the settings that change at run time")
         {
             verbs.Make("list", "List the settings", [verbs.Json], ListAsync),
-            verbs.Make("show", "Show a setting, without its secrets", [any, verbs.Json], run => ShowAsync(run, run.Get(any))),
+            verbs.Make(
+                "show", "Show a setting, without its secrets", [any, verbs.Json],
+                run => run.Get(any) == Nfs4Command.Name ? Nfs4Command.ShowAsync(run) : ShowAsync(run, run.Get(any))),
             new Command("set", "Change a setting")
             {
                 new MailCommand(verbs).Make(),
@@ -34,6 +36,7 @@ internal sealed class SettingCommands(Verbs verbs)
                 SecondFactor(),
                 new NetworkCommands(verbs).Network(),
                 new NetworkCommands(verbs).Nfs(),
+                new Nfs4Command(verbs).Make(),
                 Name(),
                 Switch("discovery", "Announce the server to Finder, Explorer and Linux desktops"),
                 Switch("balance", "Move volumes that have their own address between gateways, by load"),

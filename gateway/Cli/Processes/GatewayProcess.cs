@@ -150,6 +150,7 @@ internal sealed class GatewayProcess
         if (early.Readiness is { } readiness) _host.AddStep("readiness answers", () => readiness.Value.AnswerBy(server.Value.ServesAsync));
         var sharing = _host.Add("sharing watch", () => new SharingWatch(Control(), _options, server.Value, _loops, _logger));
         var claims = _host.Add("claim access", stop => ClaimAccess.StartAsync(Control(), server.Value, _loops, _logger, stop));
+        var nfs4 = _host.Add("NFS version 4", stop => Nfs4Watch.StartAsync(Control(), server.Value, _loops, _logger, stop));
         _host.Add("personal folders", () => new PersonalFolderUpkeep(server.Value, users.Value, _loops, _logger));
         var addresses = _host.Add("service addresses", () => new ServiceAddresses(
             _options.Addresses, _options.Name, _options.Listen, new LinuxNetwork { Ports = server.Value.Ports }, server.Value.Find, _loops,
@@ -178,6 +179,7 @@ internal sealed class GatewayProcess
             Loops = _loops,
             Sharing = sharing.Value,
             Reads = reads.Value,
+            Nfs4 = nfs4.Value,
             Machines = machines.Value,
             Domain = domain.Value,
             Records = records.Value,

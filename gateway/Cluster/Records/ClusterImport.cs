@@ -27,7 +27,7 @@ internal static class ClusterImport
         RecordCheck.RequireReadable(document);
         var present = await control.ListAsync("", cancellation);
         RequireNobodyRuns(present);
-        var changes = Changes(ImportedDomain.Merge(ImportedIds.Merge(document, present), present), present);
+        var changes = Changes(ImportedDomain.Merge(ImportedIds.Merge(WithFormatOfNfs4(document), present), present), present);
         RequireNothingOlder(changes);
         RequireNothingDeleted(changes, present, document);
         var others = changes.Where(change => change is { Before: not null, Key: not (RetiredIds.Key or ClusterRecord.Key) })
@@ -36,7 +36,8 @@ internal static class ClusterImport
             throw new StartException($"keys already exist with different values: {string.Join(", ", others)}; --overwrite replaces them");
 
         // Retired ids only grow. They come first, because an interrupted import may have replaced their users already.
-        foreach (var change in changes.OrderBy(change => change.Key != RetiredIds.Key))
+        // The format comes before the values that need it.
+        foreach (var change in changes.OrderBy(change => (change.Key != RetiredIds.Key, change.Key != ClusterRecord.Key)))
         {
             var version = change.Before?.Version ?? 0;
             if (await control.CompareAndSetAsync(change.Key, version, change.Json.ToJsonString(), cancellation) is null)
@@ -44,6 +45,18 @@ internal static class ClusterImport
         }
 
         return changes.Count(change => document.Values.ContainsKey(change.Key));
+    }
+
+    // Only the format keeps an older gateway from starting. The values of a recovery or a restore may have a lower one, or none.
+    private static ClusterDocument WithFormatOfNfs4(ClusterDocument document)
+    {
+        var (values, needed) = (document.Values, Nfs4Record.Need.Format);
+        if (!values.TryGetValue(Nfs4Record.Key, out var json) || !Nfs4Record.Read(new(0, json.ToJsonString())).On) return document;
+        if ((int?)values.GetValueOrDefault(ClusterRecord.Key)?["format"] >= needed) return document;
+
+        var record = new ClusterRecord { Format = needed, Cluster = document.Cluster };
+        var raised = ClusterJson.Write(record, ClusterJson.Default.ClusterRecord);
+        return document with { Values = new Dictionary<string, JsonNode>(values) { [ClusterRecord.Key] = JsonNode.Parse(raised)! } };
     }
 
     private static List<Change> Changes(ClusterDocument document, ControlView present)

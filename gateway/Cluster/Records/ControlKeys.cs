@@ -33,6 +33,7 @@ internal static class ControlKeys
         new(DiscoveryRecord.Key, Lasting) { IsPublic = true, Check = one => DiscoveryRecord.Read(one.Value, one.Source) },
         new(BalanceRecord.Key, Lasting) { IsPublic = true, Check = one => BalanceRecord.Read(one.Value, one.Source) },
         new(ReadsRecord.Key, Lasting) { IsPublic = true, Check = one => ReadsRecord.Read(one.Value, one.Source) },
+        new(Nfs4Record.Key, Lasting) { IsPublic = true, Check = one => Nfs4Record.Read(one.Value, one.Source) },
         new(RetiredIds.Key, Lasting)
         {
             IsPublic = true,

@@ -53,6 +53,20 @@ internal sealed class SettingOperations(GatewayParts gateway)
     public Task SetAuditReadsAsync(bool isOn, CancellationToken cancellation) =>
         ChangeAsync(known => known with { AuditsReads = isOn }, cancellation);
 
+    /// <param name="silenceSeconds">Null keeps the present value.</param>
+    /// <exception cref="OperationException">The silence is out of range, or a gateway is too old.</exception>
+    public async Task SetNfs4Async(bool isOn, long? silenceSeconds, CancellationToken cancellation)
+    {
+        if (silenceSeconds is { } seconds && Nfs4Record.FindMistake(seconds) is { } mistake) throw OperationException.Invalid(mistake);
+        if (isOn)
+        {
+            await gateway.Formats.RequireAsync(Nfs4Record.Need, cancellation);
+            await gateway.Formats.RaiseAsync(gateway.Control, Nfs4Record.Need, cancellation);
+        }
+
+        await gateway.Nfs4.SetAsync(isOn, silenceSeconds, cancellation);
+    }
+
     /// <param name="name">mail, webhook or syslog.</param>
     public Task RemoveAsync(string name, CancellationToken cancellation) => ChangeAsync(
         known => name switch

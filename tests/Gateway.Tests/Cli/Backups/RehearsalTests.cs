@@ -50,6 +50,25 @@ public sealed class RehearsalTests : FireFixture
     }
 
     [Test]
+    public async Task A_restored_site_serves_NFS_version_4_and_admits_no_older_gateway()
+    {
+        await using (await StartAsync())
+        {
+            await CallAsync("setting set nfs4 on");
+            await AddBackupAsync();
+        }
+
+        // The copy of the records is certain to be in the volume only after a stop.
+        await using (await StartAsync()) await CallAsync("backup sync");
+        Burn();
+        await ReadAsync("restore");
+        Assert.That(await RunAsync(ExitCode.Success, "cluster export -"), Does.Contain("\"format\": 10"));
+
+        await using var restored = await StartAsync();
+        Assert.That(await CallAsync("setting show nfs4"), Does.StartWith("nfs4 is on"));
+    }
+
+    [Test]
     public async Task The_real_site_keeps_its_backup_until_another_is_resumed_and_then_keeps_only_its_clients()
     {
         var (data, port) = (Path.Join(Outside, "second"), FreePort.Find());

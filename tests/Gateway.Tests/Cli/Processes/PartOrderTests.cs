@@ -19,7 +19,8 @@ public sealed class PartOrderTests : IDisposable
     [
         "readiness port", "control plane", "console certificates", "HTTP port", "wait for control plane",
         "exports and shares", "users", "user watch", "formats", "domain", "read domain", "cluster settings", "known machines", "known gateways", "audit trail", "file server",
-        "readiness answers", "sharing watch", "claim access", "personal folders", "service addresses", "address watch", "copy of the records", "backups", "majority reads", "disk watch",
+        "readiness answers", "sharing watch", "claim access", "NFS version 4", "personal folders", "service addresses", "address watch",
+        "copy of the records", "backups", "majority reads", "disk watch",
         "volumes", "gateway",
         "domain upkeep", "account upkeep", "volume metrics", "certificate metrics", "metrics port", "operations", "discovery", "announced name", "API", "HTTP requests",
     ];

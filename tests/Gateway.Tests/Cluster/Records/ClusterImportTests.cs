@@ -137,6 +137,7 @@ public sealed class ClusterImportTests
     [TestCase("shares", "{\"shares\":[{\"name\":\"a\"},{\"name\":\"A\"}]}", "two shares")]
     [TestCase("nodes/n1", "{\"address\":7}", "$.address")]
     [TestCase("roots/files", "{\"owner\":-1}", "$.owner")]
+    [TestCase("nfs4", "{\"silenceSeconds\":1}", "from 15 seconds to a day")]
     [TestCase("users", "5", "")]
     [TestCase("users", "{}", "no list")]
     [TestCase("users", "{\"users\":[null]}", "null")]
@@ -149,6 +150,15 @@ public sealed class ClusterImportTests
             () => ImportAsync(Document(("a", "{}"), (key, json))),
             Throws.TypeOf<StartException>().With.Message.Contains(key + " in the file").And.Message.Contains(says));
         Assert.That(await Control.ReadAsync("a", default), Is.Null);
+    }
+
+    [TestCase("true", true, 10), TestCase("true", false, 10), TestCase("false", true, 9)]
+    public async Task NFS_version_4_brings_the_format_that_keeps_older_gateways_out(string isOn, bool hasFormat, int expected)
+    {
+        (string, string) cluster = ("cluster", $$"""{"format":9,"cluster":"{{Cluster}}"}"""), nfs4 = ("nfs4", $$"""{"on":{{isOn}}}""");
+        await ImportAsync(hasFormat ? Document(nfs4, cluster) : Document(nfs4));
+
+        Assert.That((int)JsonNode.Parse((await Control.ReadAsync("cluster", default))!.Json)!["format"]!, Is.EqualTo(expected));
     }
 
     [Test]
