@@ -19,6 +19,9 @@ public readonly record struct AttributeChanges
     /// <summary>New size of a regular file in bytes: truncates it, or extends it by a hole.</summary>
     public long? Size { get; init; }
 
+    /// <summary>Nothing changes if the file has at least <see cref="Size"/> already.</summary>
+    public bool OnlyGrows { get; init; }
+
     public TimeChange AccessTime { get; init; }
 
     public TimeChange ModifyTime { get; init; }

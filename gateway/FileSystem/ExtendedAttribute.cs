@@ -6,4 +6,9 @@ namespace Gateway.FileSystem;
 /// </summary>
 public sealed record ExtendedAttribute(byte Flags, ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Value);
 
+/// <summary>A change of one extended attribute as POSIX clients make it: the case of the name counts, and a value may be empty.</summary>
+/// <param name="Value">Null removes it.</param>
+/// <param name="Exists">Whether it must exist before, or must not; null for either.</param>
+public readonly record struct ExtendedAttributeChange(byte[] Name, byte[]? Value, bool? Exists);
+
 public readonly record struct ExtendedAttributesResult(FileStatus Status, IReadOnlyList<ExtendedAttribute> Attributes);

@@ -11,9 +11,6 @@ public readonly record struct ExchangeId4Args(ulong Verifier, ReadOnlyMemory<byt
     /// <summary>The flags that a client may set: for referrals, migration, binding to principals, the roles in pNFS, and this.</summary>
     public const uint KnownFlags = 0x0007_0103 | Update;
 
-    /// <summary>EXCHGID4_FLAG_SUPP_FENCE_OPS, from 4.2 on.</summary>
-    public const uint Fencing = 0x4;
-
     private const int AlgorithmsMax = 64;
 
     public static ExchangeId4Args Read(ref XdrInput input)

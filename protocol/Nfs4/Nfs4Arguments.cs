@@ -12,6 +12,7 @@ public static class Nfs4Arguments
     private const int AttributeBytes = 1024;
 
     private const int LinkBytesMax = 4096;
+    private const int ExtendedAttributeBytesMax = 64 << 10;
 
     private static readonly Skipper?[] Skippers = ToTable(new()
     {
@@ -55,6 +56,17 @@ public static class Nfs4Arguments
         [Nfs4Operation.TestStateid] = Sized(ReadStateids, stateids => (uint)stateids.Length / 4),
         [Nfs4Operation.Verify] = Small(Nfs4Attributes.Read),
         [Nfs4Operation.Write] = Small(Write4Args.Read),
+
+        // Version 4.2.
+        [Nfs4Operation.Allocate] = Small(Allocate4Args.Read),
+        [Nfs4Operation.Clone] = Small(Clone4Args.Read),
+        [Nfs4Operation.Copy] = Small(Copy4Args.Read),
+        [Nfs4Operation.Deallocate] = Small(Allocate4Args.Read),
+        [Nfs4Operation.GetXattr] = Sized(ReadName, _ => ExtendedAttributeBytesMax),
+        [Nfs4Operation.ListXattrs] = Sized(ListXattrs4Args.Read, args => Math.Min(args.BytesMax, 2 * ExtendedAttributeBytesMax)),
+        [Nfs4Operation.RemoveXattr] = Small(ReadName),
+        [Nfs4Operation.Seek] = Small(Seek4Args.Read),
+        [Nfs4Operation.SetXattr] = Small(SetXattr4Args.Read),
     });
 
     private delegate T Parser<out T>(ref XdrInput input);

@@ -7,6 +7,7 @@ public enum Nfs4Status : uint
     NotOwner = 1,
     NoEntry = 2,
     IO = 5,
+    BeyondEnd = 6,
     Access = 13,
     Exists = 17,
     CrossDevice = 18,

@@ -24,6 +24,9 @@ internal sealed class CloneMutation(QuotaGuard quotas, InodeId source, long offs
 
     public KeptTimes Kept { get; init; }
 
+    /// <summary>As with a write, set-user-id and set-group-id do not survive.</summary>
+    public bool ClearsPrivileges { get; init; }
+
     public FileStatus Status { get; private set; }
 
     public bool Done { get; private set; }
@@ -62,6 +65,7 @@ internal sealed class CloneMutation(QuotaGuard quotas, InodeId source, long offs
         _done += window;
         Done = _done == length;
         to.Size = Math.Max(to.Size, targetOffset + _done);
+        if (ClearsPrivileges) to.Mode = Permissions.WithoutPrivileges(to.Mode);
         to.StampContent(context.ClockNanoseconds, Kept);
         InodeRows.Put(context, target.Number, to);
         if (to.IsStream) StreamRows.TouchFile(context, to, Kept);

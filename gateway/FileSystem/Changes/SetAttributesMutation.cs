@@ -23,7 +23,7 @@ internal sealed class SetAttributesMutation(
     protected override AuditSubject? Subject => changes switch
     {
         _ when MustReclaim => null,
-        { Size: not null } => new(AuditAction.Truncate, id),
+        { Size: not null, OnlyGrows: false } => new(AuditAction.Truncate, id),
         { Mode: null, Uid: null, Gid: null } => null,
         _ => new(AuditAction.Permit, id),
     };
@@ -36,6 +36,7 @@ internal sealed class SetAttributesMutation(
     {
         if (!InodeRows.TryGet(context, id, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
 
+        if (changes.OnlyGrows && changes.Size <= inode.Size) return Answer(FileStatus.Ok, inode.Before(), inode);
         var status = CheckWithQuotas(context, inode);
         if (status != FileStatus.Ok) return Answer(status, inode.Before(), inode);
 

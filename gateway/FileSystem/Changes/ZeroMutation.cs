@@ -12,6 +12,9 @@ internal sealed class ZeroMutation(InodeId id, long start, long end) : Mutation
 
     public KeptTimes Kept { get; init; }
 
+    /// <summary>As with a write, set-user-id and set-group-id do not survive.</summary>
+    public bool ClearsPrivileges { get; init; }
+
     public FileStatus Status { get; private set; }
 
     public bool Done { get; private set; }
@@ -28,6 +31,7 @@ internal sealed class ZeroMutation(InodeId id, long start, long end) : Mutation
         inode.DataVersion++;
         if (_next < to) _next = ExtentRows.Clear(context, id.Number, ref inode, _next, to, ref budget, []);
         Done = _next >= to;
+        if (ClearsPrivileges) inode.Mode = Permissions.WithoutPrivileges(inode.Mode);
         inode.StampContent(context.ClockNanoseconds, Kept);
         InodeRows.Put(context, id.Number, inode);
         if (inode.IsStream) StreamRows.TouchFile(context, inode, Kept);

@@ -14,10 +14,12 @@ public sealed class FileRanges
     private readonly FileContent _content;
     private readonly AttributeTable _attributes;
     private readonly QuotaGuard _quotas;
+    private readonly IOpenFiles _opens;
 
-    internal FileRanges(IVolumeStore store, FileContent content, AttributeTable attributes, QuotaGuard quotas)
+    internal FileRanges(IVolumeStore store, FileContent content, AttributeTable attributes, QuotaGuard quotas, IOpenFiles opens)
     {
         _quotas = quotas;
+        _opens = opens;
         _store = store;
         _content = content;
         _attributes = attributes;
@@ -31,13 +33,8 @@ public sealed class FileRanges
         var status = _content.Writer.Check(inode, start, 0, caller, access, out _, out _);
         if (status != FileStatus.Ok || start == end) return status;
 
-        using var alone = await ExclusiveFiles.EnterAsync(_content.WriteBack, inode, null, cancellation);
-        if (alone.Status != FileStatus.Ok) return alone.Status;
-
-        var zero = new ZeroMutation(inode, start, end) { Kept = caller.KeptTimes };
-        status = await _content.Changes.ZeroAsync(zero, cancellation);
-        if (status == FileStatus.Ok) _content.Writer.NotifyWritten(inode, caller);
-        return status;
+        var zero = new ZeroMutation(inode, start, end) { Kept = caller.KeptTimes, ClearsPrivileges = !caller.IsRoot };
+        return await ChangeAsync(inode, null, caller, () => _content.Changes.ZeroAsync(zero, cancellation), cancellation);
     }
 
     /// <summary>
@@ -82,13 +79,12 @@ public sealed class FileRanges
         var status = _content.Writer.Check(target, targetOffset, 0, caller, access, out _, out _);
         if (status != FileStatus.Ok || length == 0) return status;
 
-        using var alone = await ExclusiveFiles.EnterAsync(_content.WriteBack, source, target, cancellation);
-        if (alone.Status != FileStatus.Ok) return alone.Status;
-
-        var clone = new CloneMutation(_quotas, source, offset, target, targetOffset, length) { Kept = caller.KeptTimes };
-        status = await _content.Changes.CloneAsync(clone, cancellation);
-        if (status == FileStatus.Ok) _content.Writer.NotifyWritten(target, caller);
-        return status;
+        var clone = new CloneMutation(_quotas, source, offset, target, targetOffset, length)
+        {
+            Kept = caller.KeptTimes,
+            ClearsPrivileges = !caller.IsRoot,
+        };
+        return await ChangeAsync(target, source, caller, () => _content.Changes.CloneAsync(clone, cancellation), cancellation);
     }
 
     /// <inheritdoc cref="IVolumeStore.HasSpaceAsync"/>
@@ -115,6 +111,37 @@ public sealed class FileRanges
         var cut = await _attributes.SetAsync(
             id, new AttributeChanges { Size = bytes }, null, caller, null, access, cancellation);
         return cut.Status;
+    }
+
+    /// <summary>
+    /// Lets a file reach at least the end of a range. Nothing is reserved, but the status is NoSpace if the range would not fit now.
+    /// </summary>
+    public async ValueTask<FileStatus> ExtendAsync(
+        InodeId id, long start, long end, Caller caller, DataAccess access, CancellationToken cancellation = default)
+    {
+        var status = _content.Writer.Check(id, 0, 0, caller, access, out var inode, out _);
+        if (status != FileStatus.Ok) return status;
+        if (!await HasSpaceAsync(end - start - Math.Min(inode.Used, Math.Max(0, inode.Size - start)), cancellation)) return FileStatus.NoSpace;
+        var changes = new AttributeChanges { Size = end, OnlyGrows = true };
+        status = (await _attributes.SetAsync(id, changes, null, caller, null, access, cancellation)).Status;
+        if (status == FileStatus.Ok) _content.Writer.NotifyWritten(id, caller);
+        return status;
+    }
+
+    // As around a write without an open, SMB clients give up their caches before, and again after for what they have read meanwhile.
+    private async ValueTask<FileStatus> ChangeAsync(
+        InodeId file, InodeId? source, Caller caller, Func<ValueTask<FileStatus>> change, CancellationToken cancellation)
+    {
+        if (!caller.IsTrusted) await _opens.YieldAsync(file, CachingUse.Write, cancellation);
+        FileStatus status;
+        using (var alone = await ExclusiveFiles.EnterAsync(_content.WriteBack, file, source, cancellation))
+        {
+            status = alone.Status == FileStatus.Ok ? await change() : alone.Status;
+            if (status == FileStatus.Ok) _content.Writer.NotifyWritten(file, caller);
+        }
+
+        if (!caller.IsTrusted) await _opens.YieldAsync(file, CachingUse.Write, cancellation);
+        return status;
     }
 
     /// <summary>The allocated ranges of a file, with adjacent extents joined.</summary>

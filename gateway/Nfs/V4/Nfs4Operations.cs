@@ -55,6 +55,17 @@ internal sealed class Nfs4Operations
         Add(Nfs4Operation.Write, ContentOperations.WriteAsync, Traits.File | Traits.Writes);
         Add(Nfs4Operation.Commit, ContentOperations.CommitAsync, Traits.File | Traits.Writable);
 
+        Add(Nfs4Operation.Allocate, RangeOperations.AllocateAsync, Traits.File | Traits.Writes);
+        Add(Nfs4Operation.Deallocate, RangeOperations.DeallocateAsync, Traits.File | Traits.Writes);
+        Add(Nfs4Operation.Clone, RangeOperations.CloneAsync, Traits.File | Traits.Writes);
+        Add(Nfs4Operation.Copy, RangeOperations.CopyAsync, Traits.File | Traits.Writes);
+        Add(Nfs4Operation.Seek, RangeOperations.SeekAsync, Traits.File);
+
+        Add(Nfs4Operation.GetXattr, XattrOperations.GetAsync, Traits.Admitted);
+        Add(Nfs4Operation.ListXattrs, XattrOperations.ListAsync, Traits.Admitted);
+        Add(Nfs4Operation.SetXattr, XattrOperations.SetAsync, Traits.Writes);
+        Add(Nfs4Operation.RemoveXattr, XattrOperations.RemoveAsync, Traits.Writes);
+
         Add(Nfs4Operation.Open, OpenOperation.RunAsync, Traits.Admitted | Traits.Changes);
         Add(Nfs4Operation.OpenDowngrade, CloseOperations.DowngradeAsync, Traits.File | Traits.Changes);
         Add(Nfs4Operation.Close, CloseOperations.CloseAsync, Traits.File | Traits.Changes);

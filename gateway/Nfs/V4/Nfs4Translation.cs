@@ -33,6 +33,7 @@ internal static class Nfs4Translation
         [FileStatus.LockLimit] = Nfs4Status.NoSpace,
         [FileStatus.TooManyOpens] = Nfs4Status.NoSpace,
         [FileStatus.QuotaExceeded] = Nfs4Status.QuotaExceeded,
+        [FileStatus.ExtendedAttributesTooLarge] = Nfs4Status.ExtendedAttributeTooBig,
         [FileStatus.CrossDevice] = Nfs4Status.CrossDevice,
     };
 

@@ -16,16 +16,24 @@ internal static class AttributeOperations
 
     private const AccessRights OfFile = AccessRights.Read | AccessRights.Modify | AccessRights.Extend | AccessRights.Execute;
 
+    /// <summary>ACCESS4_XAREAD and ACCESS4_XALIST (RFC 8276 §8.5).</summary>
+    private const uint ReadsXattrs = 0x140;
+
+    private const uint WritesXattrs = 0x80;
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public static async ValueTask<Nfs4Status> AccessAsync(Compound compound)
     {
-        var (wanted, place) = ((AccessRights)compound.Input.ReadUInt32(), compound.Current);
+        var (wanted, place) = (compound.Input.ReadUInt32(), compound.Current);
         var result = place.IsInVolume
-            ? await place.At.AccessAsync(place.Inode, wanted, compound.Call.Aborted)
-            : new AccessResult(FileStatus.Ok, wanted & (AccessRights.Read | AccessRights.Lookup), null);
-        var known = wanted & (result.Attributes?.Type is null or InodeType.Directory ? OfDirectory : OfFile);
-        compound.Output.WriteUInt32((uint)known);
-        compound.Output.WriteUInt32((uint)(result.Granted & known));
+            ? await place.At.AccessAsync(place.Inode, OfDirectory | OfFile, compound.Call.Aborted)
+            : new AccessResult(FileStatus.Ok, AccessRights.Read | AccessRights.Lookup, null);
+        var known = (uint)(result.Attributes?.Type is null or InodeType.Directory ? OfDirectory : OfFile)
+            | (compound.MinorVersion > 1 ? ReadsXattrs | WritesXattrs : 0);
+        var granted = (uint)result.Granted | (result.Granted.HasFlag(AccessRights.Read) ? ReadsXattrs : 0)
+            | (result.Granted.HasFlag(AccessRights.Modify) ? WritesXattrs : 0);
+        compound.Output.WriteUInt32(wanted & known);
+        compound.Output.WriteUInt32(wanted & known & granted);
         return result.Status.ToNfs4();
     }
 

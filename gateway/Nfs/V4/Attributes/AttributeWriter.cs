@@ -60,6 +60,7 @@ internal static class AttributeWriter
         [Nfs4Attr.MountedOnFileId] = (output, in one, _) => output.WriteUInt64(one.Inode.FileId),
         [Nfs4Attr.ExclusiveCreateAttrs] = (output, in _, minor) => AttributeReader.Settable.Intersect(Supported(minor)).Write(output),
         [Nfs4Attr.ChangeAttrType] = Always(ChangeIsUndefined),
+        [Nfs4Attr.XattrSupport] = Always(1),
     });
 
     private static readonly Nfs4Bitmap Readable =

@@ -25,7 +25,7 @@ internal sealed class ClientOperations(ClientTable clients, ClientLeases leases,
     public async ValueTask<Nfs4Status> ExchangeIdAsync(Compound compound)
     {
         var (args, call) = (ExchangeId4Args.Read(ref compound.Input), compound.Call);
-        if (Check(args, compound.MinorVersion) is var refusal and not Nfs4Status.Ok) return refusal;
+        if (Check(args) is var refusal and not Nfs4Status.Ok) return refusal;
         if (!compound.Exports.PseudoRoot.IsVisibleTo(call.Peer)) return Nfs4Status.NotOwner;
         if (volumes.FindHome(call.Peer) is not { } home || home.IsOlder(call.Peer) || !await home.Tree.ConfirmOwnedAsync(call.Aborted))
             return compound.Disconnect();
@@ -53,8 +53,8 @@ internal sealed class ClientOperations(ClientTable clients, ClientLeases leases,
         return await clients.ReleaseAsync(client) ? Nfs4Status.Ok : compound.Disconnect();
     }
 
-    private static Nfs4Status Check(in ExchangeId4Args args, uint minorVersion) =>
-        (args.Flags & ~(ExchangeId4Args.KnownFlags | (minorVersion > 1 ? ExchangeId4Args.Fencing : 0))) != 0 ? Nfs4Status.Invalid
+    private static Nfs4Status Check(in ExchangeId4Args args) =>
+        (args.Flags & ~ExchangeId4Args.KnownFlags) != 0 ? Nfs4Status.Invalid
         : args.Protection == Nfs4StateProtection.Ssv ? Nfs4Status.EncryptionNotSupported
         : args.Protection == Nfs4StateProtection.MachineCredential ? Nfs4Status.Invalid
         : Nfs4Status.Ok;
