@@ -50,7 +50,8 @@ public sealed class RpcConnection : IDisposable
     }
 
     /// <summary>Begins a call; the caller writes the arguments behind the header and ends it.</summary>
-    public XdrWriter BeginCall(uint xid, uint program, uint version, uint procedure, out int start)
+    /// <param name="caller">Null for the credentials of the connection.</param>
+    public XdrWriter BeginCall(uint xid, uint program, uint version, uint procedure, out int start, RpcCredentials? caller = null)
     {
         start = _calls.ReserveUInt32();
         _calls.Advance(RpcCall.WriteHeader(
@@ -59,7 +60,15 @@ public sealed class RpcConnection : IDisposable
             program,
             version,
             procedure,
-            _credentials));
+            caller ?? _credentials));
+        return _calls;
+    }
+
+    /// <summary>Begins the answer to a call of the server. It ends like a call.</summary>
+    public XdrWriter BeginReply(uint xid, out int start)
+    {
+        start = _calls.ReserveUInt32();
+        _calls.Advance(RpcReply.WriteAccepted(_calls.GetSpan(RpcReply.AcceptedBytes), xid, RpcAcceptStatus.Success));
         return _calls;
     }
 
