@@ -49,6 +49,9 @@ internal sealed class Compound(ExportTable exports)
     /// <summary>It has had an operation that a retry must not run again.</summary>
     public bool MustCache { get; set; }
 
+    /// <summary>The running operation is one of those. Its result is sent whatever its size, because the change is made.</summary>
+    public bool IsChanging { get; set; }
+
     /// <summary>It has made a change whose reply is a row.</summary>
     public bool HasChanged { get; set; }
 

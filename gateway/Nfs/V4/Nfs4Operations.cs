@@ -116,7 +116,8 @@ internal sealed class Nfs4Operations
         if (!compound.Following.Intact) return Nfs4Status.BadXdr;
         if (compound.Output.Length + resultBytes > Nfs4Program.ResultBytesMax) return Nfs4Status.ReplyTooBig;
         if (CheckHandle(compound, entry.Traits) is var handle and not Nfs4Status.Ok) return handle;
-        if (!Has(entry.Traits, Traits.Changes)) return Nfs4Status.Ok;
+        compound.IsChanging = Has(entry.Traits, Traits.Changes);
+        if (!compound.IsChanging) return Nfs4Status.Ok;
 
         // A change must not be made if its reply could then turn into an error.
         compound.MustCache = true;

@@ -14,6 +14,9 @@ internal sealed class Nfs4Program(Nfs4Operations operations, ExportTable exports
     /// <summary>Leaves room for the headers and the wrapping of RPC.</summary>
     public const int ResultBytesMax = RpcLimits.ReplyBytesMax - (8 << 10);
 
+    /// <summary>The result of an operation that is refused for lack of room. That of SETATTR has an empty bitmap.</summary>
+    private const int ErrorBytesMax = 12;
+
     private const int RetainedMax = 1024;
 
     private readonly ConcurrentQueue<Compound> _free = new();
@@ -45,8 +48,8 @@ internal sealed class Nfs4Program(Nfs4Operations operations, ExportTable exports
     // DELAY makes a client send a new request. After a change, that would repeat the change.
     private static Nfs4Status End(Compound compound, Nfs4Operation operation, Nfs4Status status, int statusAt)
     {
-        if (status == Nfs4Status.Ok && operation != Nfs4Operation.Sequence && compound.CheckRoom(0, mustCache: false) is var room and not 0)
-            status = room;
+        if (status == Nfs4Status.Ok && operation != Nfs4Operation.Sequence && !compound.IsChanging)
+            status = compound.CheckRoom(compound.Done < compound.Count ? ErrorBytesMax : 0, mustCache: false);
         if (status == Nfs4Status.Delay && compound.HasChanged) compound.Call.Disconnect();
         if (status == Nfs4Status.Ok) return status;
         compound.Output.PatchUInt32(statusAt, (uint)status);
