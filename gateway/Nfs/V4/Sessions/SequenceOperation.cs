@@ -80,6 +80,8 @@ internal sealed class SequenceOperation(ClientTable clients, SessionVolumes volu
 
         slot.UncertainIn = null;
         compound.Slot.Row = volumes.All.Select(volume => SlotRows.Find(volume.Tree, args)).MaxBy(row => row?.Done ?? 0);
-        return compound.Slot.Row is { } found && found.Hash != compound.Slot.Hash ? Nfs4Status.FalseRetry : Nfs4Status.Ok;
+        if (compound.Slot.Row is not { } found || found.Hash == compound.Slot.Hash) return Nfs4Status.Ok;
+        slot.ForgetFirst();
+        return Nfs4Status.FalseRetry;
     }
 }

@@ -47,6 +47,12 @@ internal sealed class Slot(bool isRestored)
         (_resultBytes, Outcome) = (results.Length, (done, status));
     }
 
+    /// <summary>The row of the slot has shown a false retry. The true one may still come.</summary>
+    public void ForgetFirst()
+    {
+        lock (_gate) _isUsed &= !isRestored;
+    }
+
     public void Leave()
     {
         lock (_gate)
