@@ -90,7 +90,13 @@ internal sealed class LeasedOpens(LeasedStates states, OpenTable others)
             if (!open.IsEnded) LeasedRows.Put(rows, open);
             record(rows, id);
         });
-        lock (Table.Sync) open.Refused = status == FileStatus.Ok && open.Version == id.Version ? open.Deny : open.Refused;
+        lock (Table.Sync)
+        {
+            // A retry only gets the recorded reply. So after an unknown outcome, the denial ends when the row is written again.
+            if (status == FileStatus.Ok) open.NoteCommitted(id.Version);
+            else states.SaveLater(open);
+        }
+
         return (status, id);
     }
 

@@ -51,6 +51,9 @@ internal sealed class LeasedState(StateKind kind, ulong number, ulong client, In
 
     public bool Conflicts(ShareAccess access, ShareAccess deny) => (Refused & access) != 0 || (Access & deny) != 0;
 
+    /// <summary>The row has this version, so it denies no more than that.</summary>
+    public void NoteCommitted(uint version) => Refused = version == Version ? Deny : Refused;
+
     /// <summary>0 stands for the present version in requests, so it is skipped.</summary>
     public StateId Advance()
     {

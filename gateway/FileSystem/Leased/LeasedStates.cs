@@ -64,9 +64,14 @@ internal sealed class LeasedStates
     {
         while (TakeDue(all) is [_, ..] due)
         {
-            if (await ChangeAsync(rows => due.ForEach(state => Save(rows, state))) == FileStatus.Ok) continue;
-            lock (Table.Sync) due.ForEach(SaveLater);
-            return;
+            List<(LeasedState State, uint Version)> saved = [];
+            if (await ChangeAsync(rows => saved = due.ConvertAll(state => (state, Save(rows, state)))) != FileStatus.Ok)
+            {
+                lock (Table.Sync) due.ForEach(SaveLater);
+                return;
+            }
+
+            lock (Table.Sync) saved.ForEach(one => one.State.NoteCommitted(one.Version));
         }
     }
 
@@ -124,10 +129,12 @@ internal sealed class LeasedStates
         }
     }
 
-    private static void Save(MutationContext rows, LeasedState state)
+    // Returns the version that it has saved.
+    private static uint Save(MutationContext rows, LeasedState state)
     {
         if (!state.IsEnded) LeasedRows.Put(rows, state);
         else if (!state.HasLocks) LeasedRows.Delete(rows, state);
+        return state.Version;
     }
 
     // The owner's locks may have passed to the state of a later client id.
