@@ -32,7 +32,9 @@ internal static class Stateids
 
     /// <summary>Puts the current stateid in the place of the one that stands for it.</summary>
     public static Nfs4Stateid Resolve(in Place place, in Nfs4Stateid stateid) =>
-        stateid != Nfs4Stateid.Current ? stateid : place.Stateid is { } current ? current with { Sequence = 0 } : Nfs4Stateid.Invalid;
+        stateid != Nfs4Stateid.Current ? stateid
+        : place.Stateid is { } current && current != Nfs4Stateid.Invalid ? current with { Sequence = 0 }
+        : Nfs4Stateid.Invalid;
 
     /// <summary>Finds the state of a stateid in a table.</summary>
     /// <param name="state">With Ok it is null if the file has no state, or if an earlier owner has made the open and not saved it.</param>
