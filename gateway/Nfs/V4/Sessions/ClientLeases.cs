@@ -54,11 +54,12 @@ internal sealed class ClientLeases(ClientTable clients, SessionVolumes volumes, 
     public async Task SweepAsync()
     {
         var all = clients.List();
-        var crowded = all.CountBy(client => client.Address?.ToString() ?? "").Where(count => count.Value > ClientTable.OfAddressMax / 2)
-            .Select(count => count.Key).ToHashSet();
+        var crowded = all.GroupBy(client => client.Address?.ToString() ?? "").Where(own => own.Sum(WeightOf) > ClientTable.OfAddressMax / 2)
+            .Select(own => own.Key).ToHashSet();
+        var isCrowded = all.Sum(WeightOf) > Math.Min(ClientTable.ClientsMax, ClientTable.SessionsMax) / 2;
         foreach (var client in all)
         {
-            var isInWay = all.Count > ClientTable.ClientsMax / 2 || crowded.Contains(client.Address?.ToString() ?? "");
+            var isInWay = isCrowded || crowded.Contains(client.Address?.ToString() ?? "");
             lock (clients.Sync)
             {
                 var isOver = IsLapsed(client) || SilenceOf(client) > AbsenceMax
@@ -70,6 +71,9 @@ internal sealed class ClientLeases(ClientTable clients, SessionVolumes volumes, 
             if (client.Created is not null) await clients.ReleaseAsync(client);
         }
     }
+
+    // Sessions may run out before clients do.
+    private static int WeightOf(Client client) => Math.Max(client.Sessions.Count, 1);
 
     private TimeSpan SilenceOf(Client? client) =>
         client is null ? volumes.ServedFor
