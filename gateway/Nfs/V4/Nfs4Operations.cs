@@ -67,8 +67,8 @@ internal sealed class Nfs4Operations
         Add(Nfs4Operation.RemoveXattr, XattrOperations.RemoveAsync, Traits.Writes);
 
         Add(Nfs4Operation.Open, OpenOperation.RunAsync, Traits.Admitted | Traits.Changes);
-        Add(Nfs4Operation.OpenDowngrade, CloseOperations.DowngradeAsync, Traits.File | Traits.Changes);
-        Add(Nfs4Operation.Close, CloseOperations.CloseAsync, Traits.File | Traits.Changes);
+        Add(Nfs4Operation.OpenDowngrade, CloseOperations.DowngradeAsync, Traits.Opened | Traits.Changes);
+        Add(Nfs4Operation.Close, CloseOperations.CloseAsync, Traits.Opened | Traits.Changes);
         Add(Nfs4Operation.Lock, LockOperations.LockAsync, Traits.File | Traits.Changes);
         Add(Nfs4Operation.LockU, LockOperations.UnlockAsync, Traits.File | Traits.Changes);
         Add(Nfs4Operation.LockT, LockOperations.TestAsync, Traits.File);
@@ -103,6 +103,9 @@ internal sealed class Nfs4Operations
 
         /// <summary>It may turn <c>.snapshots</c> into a real directory.</summary>
         Creates = 64 | Writes,
+
+        /// <summary>It has no error for a wrong type, only for its stateid.</summary>
+        Opened = 128 | File,
     }
 
     /// <summary>Checks an operation, and makes its arguments the input.</summary>
@@ -143,7 +146,8 @@ internal sealed class Nfs4Operations
         ref readonly var place = ref compound.Current;
         if (Has(traits, Traits.Handle) && place.IsNone) return Nfs4Status.NoFileHandle;
         if (Has(traits, Traits.Admitted) && place.Unmet is not null) return compound.RefuseWeak(place.Unmet);
-        if (Has(traits, Traits.File) && place.Pseudo is not null) return Nfs4Status.IsDirectory;
+        if (Has(traits, Traits.File) && place.Pseudo is not null)
+            return Has(traits, Traits.Opened) ? Nfs4Status.BadStateid : Nfs4Status.IsDirectory;
         return Has(traits, Traits.Writable) && !place.IsWritable(Has(traits, Traits.Creates)) ? Nfs4Status.ReadOnly : Nfs4Status.Ok;
     }
 

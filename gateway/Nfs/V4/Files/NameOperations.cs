@@ -14,8 +14,8 @@ internal static class NameOperations
         var (args, place) = (Create4Args.Read(ref compound.Input), compound.Current);
         if (args.Type is <= Nfs4FileType.File or > Nfs4FileType.Fifo) return Nfs4Status.BadType;
         if (Nfs4Translation.CheckName(args.Name.Span) is var refusal and not Nfs4Status.Ok) return refusal;
+        if (args.Attributes.Mask.Has(Nfs4Attr.Size)) return Nfs4Status.Invalid;
         if (AttributeReader.Read(args.Attributes, compound.MinorVersion, out var changes) is var invalid and not Nfs4Status.Ok) return invalid;
-        if (changes.Size is not null) return Nfs4Status.Invalid;
         var reply = new SlotReply(compound, (reply, rows, result) => reply.Store(
             rows,
             output =>
@@ -64,7 +64,7 @@ internal static class NameOperations
             result.TargetDirectory.ToNfs4().Write(output);
         });
         var renamed = await to.Tree.Names.RenameAsync(from.Inode, fromName.Span, to.Inode, toName.Span, to.At.Caller, reply);
-        return reply.Answer(compound, renamed.Status);
+        return reply.Answer(compound, renamed.Status == FileStatus.IsDirectory ? FileStatus.Exists : renamed.Status);
     }
 
     public static async ValueTask<Nfs4Status> LinkAsync(Compound compound)

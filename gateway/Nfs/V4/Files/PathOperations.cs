@@ -32,14 +32,14 @@ internal static class PathOperations
     {
         var name = compound.Input.ReadOpaque();
         var (status, found) = compound.Current.Unmet is null ? await FindAsync(compound, name) : (Nfs4Status.Ok, compound.Current);
-        return status == Nfs4Status.Ok ? WriteFlavors(compound, found) : status;
+        return AnswerFlavors(compound, status, found);
     }
 
     public static async ValueTask<Nfs4Status> SecInfoNoNameAsync(Compound compound)
     {
         var isOfParent = compound.Input.ReadBoolean() && compound.Current.Unmet is null;
         var (status, found) = isOfParent ? await FindParentAsync(compound) : (Nfs4Status.Ok, compound.Current);
-        return status == Nfs4Status.Ok ? WriteFlavors(compound, found) : status;
+        return AnswerFlavors(compound, status, found);
     }
 
     /// <summary>Looks a name up in the current directory.</summary>
@@ -102,6 +102,10 @@ internal static class PathOperations
 
     private static PseudoDirectory? FindAbove(Compound compound, Export export) => export.PathNames.Aggregate(
         (PseudoDirectory?)compound.Exports.PseudoRoot, (directory, name) => directory?.Find(name, compound.Call.Peer))?.Parent;
+
+    // Unlike a lookup, they have no error for a symbolic link (§15.2).
+    private static Nfs4Status AnswerFlavors(Compound compound, Nfs4Status status, in Place found) =>
+        status == Nfs4Status.Ok ? WriteFlavors(compound, found) : status == Nfs4Status.SymbolicLink ? Nfs4Status.NotDirectory : status;
 
     // Both operations consume the current handle (§2.6.3.1.1.8).
     private static Nfs4Status WriteFlavors(Compound compound, in Place place)
