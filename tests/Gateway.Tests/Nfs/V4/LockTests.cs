@@ -158,6 +158,18 @@ public sealed class LockTests : Nfs4Fixture
     }
 
     [Test]
+    public void A_reader_that_waits_hears_that_a_lock_has_become_shared()
+    {
+        var (locks, wait) = (Run(_file.Lock(_open)).Stateid, _file.Lock(_otherOpen, type: Nfs4LockType.ReadAndWait));
+        Expect(Denied, wait, _other);
+
+        Run(_file.Lock(locks, owner: null, type: Nfs4LockType.Read));
+
+        _other.ReceiveNotification();
+        Expect(Ok, wait, _other);
+    }
+
+    [Test]
     public void Callbacks_are_numbered_and_one_that_is_delayed_comes_again()
     {
         for (var round = 0; round < 3; round++)

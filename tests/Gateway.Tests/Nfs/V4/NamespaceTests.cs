@@ -200,6 +200,8 @@ public sealed class NamespaceTests : Nfs4Fixture
         var opened = Run(past.Open("file", ShareRead, owner: "another").GetFh());
         Assert.That(Run(At(opened.Handle).Read(opened.Stateid)).Content, Is.EqualTo(Utf8("old")));
         Assert.That(Tree.Opens.Leased.Table.Count, Is.EqualTo(states));
+        Expect(Ok, At(opened.Handle).Lock(opened.Stateid, type: Nfs4LockType.Read).TestLock().Unlock(Nfs4Stateid.Current).FreeStateid(Nfs4Stateid.Current));
+        Expect(BadStateid, At("/files/media/file").Read(opened.Stateid));
         Expect(Ok, At(opened.Handle).Close(opened.Stateid));
         foreach (var change in ChangesOfNames) Expect(ReadOnly, past.Then(change));
         Expect(ReadOnly, At(opened.Handle).Open());
@@ -208,6 +210,17 @@ public sealed class NamespaceTests : Nfs4Fixture
         Assert.That(Run(At("/files/media").ReadDir()).Names, Is.EqualTo(["file"]));
         Assert.That(Run(At("/files/media/.snapshots").ReadDir()).Names, Does.Contain("mon"));
         Assert.That(Run(At("/srv/media/.snapshots").LookupParent().GetFh()).Handle, Is.EqualTo(Run(At("/srv/media").GetFh()).Handle));
+    }
+
+    [Test]
+    public void A_file_that_is_copied_into_snapshots_without_a_history_makes_it_a_real_directory()
+    {
+        var folder = At(Run(InRoot.MakeDirectory("copy").GetFh()).Handle).Lookup(".snapshots");
+
+        Expect(Stale, folder.OpenNew("info"));
+        Run(folder.OpenNew("info").Write(new byte[1], Nfs4Stateid.Current));
+
+        Assert.That(Run(folder.LookupParent().ReadDir()).Names, Is.EqualTo([".snapshots"]));
     }
 
     [Test]

@@ -136,7 +136,7 @@ public abstract class Nfs4Fixture
     /// <summary>The server must close the connection instead of answering.</summary>
     protected static void ExpectClosed(Func<CompoundReply> call, string why = "")
     {
-        var error = Assert.Throws<IOException>(() => Assert.Fail($"{why} got {call()}"), why);
+        var error = Assert.Throws<IOException>(() => call(), why);
         Assert.That(error!.InnerException is not SocketException { SocketErrorCode: SocketError.TimedOut }, why);
     }
 
@@ -173,7 +173,8 @@ public abstract class Nfs4Fixture
     protected async Task<FileStatus> ShareByNlmAsync(byte[] file, ShareAccess access, ShareAccess deny) =>
         await Tree.Locks.ShareAsync(InodeOf(file), NlmOwner, access, deny);
 
-    protected async Task<OpenResult> OpenBySmbAsync(string name, AccessMask access = AccessMask.ReadData | AccessMask.WriteData, ShareModes share = ShareModes.All) =>
+    protected async Task<OpenResult> OpenBySmbAsync(
+        string name, AccessMask access = AccessMask.ReadData | AccessMask.WriteData, ShareModes share = ShareModes.All, CachingRequest caching = default) =>
         await Tree.Opens.OpenAsync(new OpenRequest
         {
             Root = Tree.Root,
@@ -182,6 +183,7 @@ public abstract class Nfs4Fixture
             Share = share,
             Disposition = OpenDisposition.Open,
             Token = new SecurityToken(new Caller(0, 0), new SidMap(Tree.VolumeId)),
+            Caching = caching,
             Holder = new Holder(),
         });
 
@@ -232,12 +234,12 @@ public abstract class Nfs4Fixture
         public override void OnAudit(in AuditEvent audited) => events.Enqueue(audited);
     }
 
-    /// <summary>An SMB client that caches nothing.</summary>
+    /// <summary>An SMB client that closes what it has only cached.</summary>
     private sealed class Holder : IOpenHolder
     {
         public bool IsConnected => true;
 
-        public void Recall(CachingRecall recall) => throw new InvalidOperationException("It has no lease.");
+        public void Recall(CachingRecall recall) => _ = recall.Open.CloseAsync().AsTask();
 
         public void Closed(Open open)
         {

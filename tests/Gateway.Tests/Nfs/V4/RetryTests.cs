@@ -189,6 +189,11 @@ public sealed class RetryTests : Nfs4Fixture
             Store.Interfere = null;
             Assert.That(Client.Call(request).Status, Is.AnyOf(Ok, NoEntry), request.ToString());
         }
+
+        Store.Interfere = _ => new StoreInterference(StoreOutcome.Unavailable);
+        ExpectClosed(Client.ExchangeId);
+        ExpectClosed(Client.BindConnection);
+        ExpectClosed(() => Client.Exchange(Empty.DestroySession(7)), "only the owner knows that a session is unknown");
     }
 
     private static bool[] Both => [false, true];

@@ -164,6 +164,19 @@ public sealed class TakeoverTests : Nfs4Fixture
     }
 
     [Test]
+    public async Task Closing_releases_the_locks_of_an_open_that_was_replaced_two_owners_ago()
+    {
+        Run(_file.Open().Lock(Nfs4Stateid.Current));
+        await RestartAsync(handsOver: true);
+        var open = Run(_file.Open()).Stateid;
+        await RestartAsync(handsOver: true);
+
+        Run(_file.Close(open));
+
+        Expect(Ok, _file.TestLock(), _other);
+    }
+
+    [Test]
     public async Task An_open_that_was_saved_counts_for_others_until_it_is_closed([Values] bool handsOver)
     {
         var open = Run(_file.Open()).Stateid;
