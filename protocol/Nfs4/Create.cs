@@ -2,7 +2,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Protocol.Nfs4;
 
-/// <summary>CREATE4args, RFC 8881 §18.4. The result is a <see cref="Nfs4ChangeInfo"/> and the attributes that were set.</summary>
+/// <summary>CREATE4args, RFC 8881 §18.4. The result is a <see cref="Nfs4Change"/> and the attributes that were set.</summary>
 public readonly record struct Create4Args(Nfs4FileType Type, ReadOnlyMemory<byte> Name, Nfs4Attributes Attributes)
 {
     /// <summary>Only for a symbolic link.</summary>

@@ -9,7 +9,8 @@ public readonly record struct Lock4Args(Nfs4LockType Type, bool IsReclaim, Nfs4L
 {
     public static Lock4Args Read(ref XdrInput input)
     {
-        var (type, isReclaim, range, isNew) = (ReadType(ref input), input.ReadBoolean(), Nfs4LockRange.Read(ref input), input.ReadBoolean());
+        var (type, isReclaim, range, isNew) =
+            (ReadType(ref input), input.ReadBoolean(), Nfs4LockRange.Read(ref input), input.ReadBoolean());
         if (isNew) input.ReadUInt32();
         var (stateid, _) = (Nfs4Stateid.Read(ref input), input.ReadUInt32());
         return new(type, isReclaim, range, stateid, isNew ? Nfs4Owner.Read(ref input) : null);

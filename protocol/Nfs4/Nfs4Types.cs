@@ -19,7 +19,7 @@ public readonly record struct Nfs4Stateid(uint Sequence, uint Head, ulong Tail)
 {
     public const int Bytes = 16;
 
-    // The special ones of §8.2.3.
+    // The special ones of RFC 8881 §8.2.3.
     public static Nfs4Stateid Anonymous => default;
 
     public static Nfs4Stateid ReadBypass => new(uint.MaxValue, uint.MaxValue, ulong.MaxValue);
@@ -39,9 +39,9 @@ public readonly record struct Nfs4Stateid(uint Sequence, uint Head, ulong Tail)
 }
 
 /// <summary>change_info4, RFC 8881 §3.3.9.</summary>
-public readonly record struct Nfs4ChangeInfo(bool IsAtomic, ulong Before, ulong After)
+public readonly record struct Nfs4Change(bool IsAtomic, ulong Before, ulong After)
 {
-    public static Nfs4ChangeInfo Read(ref XdrInput input) => new(input.ReadBoolean(), input.ReadUInt64(), input.ReadUInt64());
+    public static Nfs4Change Read(ref XdrInput input) => new(input.ReadBoolean(), input.ReadUInt64(), input.ReadUInt64());
 
     public void Write(XdrWriter writer)
     {

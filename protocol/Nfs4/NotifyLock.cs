@@ -4,7 +4,8 @@ namespace Gateway.Protocol.Nfs4;
 
 /// <summary>CB_COMPOUND4args with CB_SEQUENCE on the first slot and CB_NOTIFY_LOCK: RFC 8881 §19.2, §20.9 and §20.11.</summary>
 /// <remarks>The reply has the form of <see cref="Compound4Res"/>.</remarks>
-public readonly record struct NotifyLock4Call(uint MinorVersion, UInt128 Session, uint Sequence, ReadOnlyMemory<byte> File, Nfs4Owner Owner)
+public readonly record struct NotifyLock4Call(
+    uint MinorVersion, UInt128 Session, uint Sequence, ReadOnlyMemory<byte> Handle, Nfs4Owner Owner)
 {
     public const uint Version = 1;
 
@@ -35,7 +36,7 @@ public readonly record struct NotifyLock4Call(uint MinorVersion, UInt128 Session
         new Sequence4Args(Session, Sequence, 0, 0, CacheThis: false).Write(writer);
         writer.WriteUInt32(0);
         writer.WriteUInt32(NotifyOperation);
-        writer.WriteOpaque(File.Span);
+        writer.WriteOpaque(Handle.Span);
         Owner.Write(writer);
     }
 }

@@ -76,7 +76,7 @@ public readonly record struct Open4Args
 
 /// <summary>OPEN4resok, without a delegation.</summary>
 /// <param name="Refusal">why_no_delegation4, for a client that has said what it wants; otherwise null.</param>
-public readonly record struct Open4Res(Nfs4Stateid Stateid, Nfs4ChangeInfo Directory, uint Flags, Nfs4Bitmap AttributesSet, uint? Refusal)
+public readonly record struct Open4Res(Nfs4Stateid Stateid, Nfs4Change Directory, uint Flags, Nfs4Bitmap AttributesSet, uint? Refusal)
 {
     public const uint PosixLocks = 0x4;
     public const uint MayNotifyLock = 0x20;
@@ -89,7 +89,7 @@ public readonly record struct Open4Res(Nfs4Stateid Stateid, Nfs4ChangeInfo Direc
     private const uint NoDelegationWithReason = 3;
 
     public static Open4Res Read(ref XdrInput input) => new(
-        Nfs4Stateid.Read(ref input), Nfs4ChangeInfo.Read(ref input), input.ReadUInt32(), Nfs4Bitmap.Read(ref input),
+        Nfs4Stateid.Read(ref input), Nfs4Change.Read(ref input), input.ReadUInt32(), Nfs4Bitmap.Read(ref input),
         input.ReadUInt32() == NoDelegationWithReason ? input.ReadUInt32() : null);
 
     public void Write(XdrWriter writer)

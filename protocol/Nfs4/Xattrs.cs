@@ -2,7 +2,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Protocol.Nfs4;
 
-/// <summary>SETXATTR4args, RFC 8276 §8.4.2. The result is a <see cref="Nfs4ChangeInfo"/>.</summary>
+/// <summary>SETXATTR4args, RFC 8276 §8.4.2. The result is a <see cref="Nfs4Change"/>.</summary>
 public readonly record struct SetXattr4Args(uint Option, ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Value)
 {
     public const uint Either = 0;

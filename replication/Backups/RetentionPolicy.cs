@@ -20,7 +20,8 @@ public readonly record struct RetentionPolicy(long KeepSeconds, int Months = 0, 
 
     /// <summary>With the values that a user has asked for. One that is null stays.</summary>
     public RetentionPolicy Change(long? keepSeconds, int? months) => new(
-        keepSeconds ?? KeepSeconds, months ?? Months, KeepCuts + (keepSeconds < KeepSeconds ? 1 : 0), MonthCuts + (months < Months ? 1 : 0));
+        keepSeconds ?? KeepSeconds, months ?? Months, KeepCuts + (keepSeconds < KeepSeconds ? 1 : 0),
+        MonthCuts + (months < Months ? 1 : 0));
 
     /// <summary>A value falls below that of the backup only by a cut that the backup has not seen.</summary>
     /// <param name="stored">Null if the backup has none.</param>

@@ -6,7 +6,8 @@ namespace Gateway.FileSystem.Changes;
 
 /// <summary>Sets or removes one extended attribute by the rules of Linux for the namespace "user" (xattr(7)).</summary>
 internal sealed class ChangeExtendedAttributeMutation(
-    VolumeContext volume, Caller caller, RecordedReply? reply, InodeId id, ExtendedAttributeChange change) : TreeMutation(volume, caller, reply)
+    VolumeContext volume, Caller caller, RecordedReply? reply, InodeId id, ExtendedAttributeChange change)
+    : TreeMutation(volume, caller, reply)
 {
     protected override bool Frees => change.Value is null;
 

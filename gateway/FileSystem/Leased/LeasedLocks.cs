@@ -69,7 +69,8 @@ internal sealed class LeasedLocks(LeasedStates states, OpenTable others)
         if (!Table.List(request.Inode.Number, state => state.HasLocks).Exists(state => keeper.IsSilent(state.Client))) return;
         HashSet<LockOwner> inWay;
         using (var rows = others.Store.OpenSnapshot())
-            inWay = [.. LockRows.ReadLocks(rows, request.Inode).Where(held => held.Lock.ConflictsWith(request)).Select(held => held.Lock.Owner)];
+            inWay = [.. LockRows.ReadLocks(rows, request.Inode)
+                .Where(held => held.Lock.ConflictsWith(request)).Select(held => held.Lock.Owner)];
         await states.RevokeAsync(request.Inode, state => state.HasLocks && inWay.Contains(state.Owner));
     }
 

@@ -37,7 +37,8 @@ internal sealed class LeasedOpens(LeasedStates states, OpenTable others)
     /// <summary>Confirms an open that needs no row yet. Null if it needs one.</summary>
     public StateId? TryConfirm(LeasedState reserved)
     {
-        lock (Table.Sync) return NeedsRow(reserved, Table.Find(reserved.File, StateKind.Open, reserved.Owner)) ? null : Confirm(null, reserved);
+        lock (Table.Sync)
+            return NeedsRow(reserved, Table.Find(reserved.File, StateKind.Open, reserved.Owner)) ? null : Confirm(null, reserved);
     }
 
     /// <summary>Adds the rights to those that the owner has on the file.</summary>

@@ -141,7 +141,8 @@ public sealed class AttributeTable
 
     /// <summary>The status is Exists or NoEntry if the attribute is not as the change expects.</summary>
     public ValueTask<ChangeResult> ChangeExtendedAsync(
-        InodeId inode, ExtendedAttributeChange change, Caller caller, RecordedReply? reply = null, CancellationToken cancellation = default) =>
+        InodeId inode, ExtendedAttributeChange change, Caller caller, RecordedReply? reply = null,
+        CancellationToken cancellation = default) =>
         _mutations.RunAsync(new ChangeExtendedAttributeMutation(_mutations.Volume, caller, reply, inode, change), cancellation);
 
     /// <summary>True when buffered writes would undo the change if they became durable after it.</summary>

@@ -121,7 +121,8 @@ public sealed class FileRanges
     {
         var status = _content.Writer.Check(id, 0, 0, caller, access, out var inode, out _);
         if (status != FileStatus.Ok) return status;
-        if (!await HasSpaceAsync(end - start - Math.Min(inode.Used, Math.Max(0, inode.Size - start)), cancellation)) return FileStatus.NoSpace;
+        if (!await HasSpaceAsync(end - start - Math.Min(inode.Used, Math.Max(0, inode.Size - start)), cancellation))
+            return FileStatus.NoSpace;
         var changes = new AttributeChanges { Size = end, OnlyGrows = true };
         status = (await _attributes.SetAsync(id, changes, null, caller, null, access, cancellation)).Status;
         if (status == FileStatus.Ok) _content.Writer.NotifyWritten(id, caller);

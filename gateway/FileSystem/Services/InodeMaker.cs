@@ -46,7 +46,8 @@ public sealed class InodeMaker
     public bool HasVerifier(InodeId file, ulong verifier)
     {
         using var rows = Volume.Store.OpenSnapshot();
-        return InodeRows.TryGet(rows, file, out var inode) && inode.Flags.HasFlag(InodeFlags.HasVerifier) && inode.CreateVerifier == verifier;
+        return InodeRows.TryGet(rows, file, out var inode)
+            && inode.Flags.HasFlag(InodeFlags.HasVerifier) && inode.CreateVerifier == verifier;
     }
 
     public ValueTask<ChangeResult> MakeDirectoryAsync(

@@ -130,7 +130,8 @@ internal sealed class Admission : IAdmission
     {
         var found = await Tree.Attributes.GetStatisticsAsync(inode, cancellation);
         var space = Tree.Quotas.Narrow(found.Statistics, inode, null);
-        return found with { Statistics = ClaimExports.DirectoryOf(ExportId) is > 0 and var claim ? Tree.Claims.Table.Describe(claim, space) : space };
+        var claim = ClaimExports.DirectoryOf(ExportId);
+        return found with { Statistics = claim > 0 ? Tree.Claims.Table.Describe(claim, space) : space };
     }
 
     private Nfs3Handle HandleOf(FileTree tree, InodeId inode)

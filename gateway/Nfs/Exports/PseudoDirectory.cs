@@ -47,7 +47,9 @@ internal sealed class PseudoDirectory
     /// <summary>It changes with the paths and clients of the exports.</summary>
     public uint Change { get => Parent?.Change ?? field; private init; }
 
-    /// <summary>The volume whose claims are below it; otherwise null. They are not listed, because the name is the key to a claim.</summary>
+    /// <summary>
+    /// The volume whose claims are below it; otherwise null. They are not listed, because the name is the key to a claim.
+    /// </summary>
     public string? ClaimsOf { get; private set; }
 
     /// <param name="claims">For each volume, the machines that may use its claims.</param>
@@ -83,10 +85,12 @@ internal sealed class PseudoDirectory
         _all.GetValueOrDefault(handle) is { } found && (found.Parent is null || found.IsVisibleTo(peer)) ? found : null;
 
     /// <summary>Null unless the peer may see it.</summary>
-    public PseudoDirectory? Find(ReadOnlySpan<byte> name, RpcPeer peer) => Find(name) is { } found && found.IsVisibleTo(peer) ? found : null;
+    public PseudoDirectory? Find(ReadOnlySpan<byte> name, RpcPeer peer) =>
+        Find(name) is { } found && found.IsVisibleTo(peer) ? found : null;
 
     /// <summary>The children that a listing shows, each with its place among all.</summary>
-    public IEnumerable<(int Index, PseudoDirectory Item)> List(RpcPeer peer) => _children.Index().Where(child => child.Item.IsListedTo(peer));
+    public IEnumerable<(int Index, PseudoDirectory Item)> List(RpcPeer peer) =>
+        _children.Index().Where(child => child.Item.IsListedTo(peer));
 
     /// <summary>Those of all exports below it that the peer may mount. AUTH_SYS if there are none.</summary>
     public ExportProtection FlavorsFor(RpcPeer peer) =>

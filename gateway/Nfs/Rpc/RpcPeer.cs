@@ -47,6 +47,9 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     /// <summary>Null once the connection has ended, and for datagrams.</summary>
     public RpcCallbacks? Callbacks { get; internal set; }
 
+    /// <summary>It has called NFS version 4.</summary>
+    public bool UsesNfs4 { get; internal set; }
+
     public bool IsAlive => !_closed;
 
     public bool IsLoopback => IPAddress.IsLoopback(Address);

@@ -9,6 +9,7 @@ internal static partial class Log
         "NFSv4 client {Address} is refused, because another one uses its name '{Name}'. Give each computer its own host name.")]
     public static partial void NameInUse(ILogger logger, IPAddress address, string name);
 
-    [LoggerMessage(1401, LogLevel.Warning, "NFSv4 client '{Name}' was silent for {Seconds} s, and loses the locks and opens that others need.")]
+    [LoggerMessage(1401, LogLevel.Warning,
+        "NFSv4 client '{Name}' was silent for {Seconds} s, and loses the locks and opens that others need.")]
     public static partial void LeaseEnded(ILogger logger, string name, long seconds);
 }

@@ -37,6 +37,7 @@ internal sealed class Nfs4Program(Nfs4Operations operations, ExportTable exports
     public ValueTask<RpcAcceptStatus> DispatchAsync(RpcContext call)
     {
         call.Peer.NoteCall(clock.GetTimestamp());
+        call.Peer.UsesNfs4 = true;
         return call.Procedure switch
         {
             Nfs4Protocol.NullProcedure => new(RpcAcceptStatus.Success),

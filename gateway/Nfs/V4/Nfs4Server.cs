@@ -27,6 +27,7 @@ internal sealed class Nfs4Server : IAsyncDisposable
         _loop = new BackgroundLoop("keep the state of NFS clients", loops, logger);
         Volumes = new SessionVolumes(exports, time);
         Clients = new ClientTable(Volumes, time, logger) { Added = _loop.Wake };
+        Hosts = new Nfs4Hosts(Clients);
         Leases = new ClientLeases(Clients, Volumes, time, logger) { SilenceMax = () => Options.SilenceMax };
         Program = new Nfs4Program(new Nfs4Operations(Clients, Leases, Volumes, scope, time), exports, time, () => Options.IsOn);
         _loop.Start(StepAsync, Timeout.InfiniteTimeSpan);
@@ -40,6 +41,8 @@ internal sealed class Nfs4Server : IAsyncDisposable
     public Func<IPAddress, string?> CarrierOf { get => Volumes.CarrierOf; set => Volumes.CarrierOf = value; }
 
     public ClientTable Clients { get; }
+
+    public Nfs4Hosts Hosts { get; }
 
     private SessionVolumes Volumes { get; }
 

@@ -82,7 +82,7 @@ internal static class Nfs4Translation
 
     extension(in InodeChange change)
     {
-        public Nfs4ChangeInfo ToNfs4() => new(
+        public Nfs4Change ToNfs4() => new(
             change is { Before: not null, After: not null }, change.Before?.ChangeTime.ToChange() ?? 0,
             change.After?.ChangeTime.ToChange() ?? 0);
     }

@@ -20,7 +20,7 @@ internal static class ClientRoutes
         new Route("DELETE clients/{id}", Role.Operator, "clients disconnect", "Disconnect an SMB session") { Place = GatewayOf }
             .Does(call => RequireAsync(SmbClients.TryDisconnectAsync(call.Gateway, call["id"]), "SMB session", call)),
         new Route("DELETE opens/{id}", Role.Operator, "opens close", "Close an open file, with its locks") { Place = GatewayOf }
-            .Does(call => RequireAsync(SmbOpens.TryCloseAsync(call.Gateway, call["id"]), "open", call)),
+            .Does(call => RequireAsync(TryCloseAsync(call), "open", call)),
         new Route("DELETE locks/{id}", Role.Operator, "locks release", "Release all locks of a holder") { Place = GatewayOf }
             .Does(call => RequireAsync(TryReleaseAsync(call), "lock holder", call)),
     ];
@@ -28,6 +28,7 @@ internal static class ClientRoutes
     private static int LimitOf(ApiCall call) => call.ReadLimit(ItemsUsual, ItemsMax);
 
     private static IEnumerable<OpenReport> ListOpens(ApiCall call, PathMask mask) => SmbOpens.List(call.Gateway)
+        .Concat(NfsClients.ListOpens(call.Gateway))
         .Select(open => open with { Path = mask.Apply(open.Volume, open.Path) })
         .Where(open => IsWanted(call, open.Path, open.User, open.From));
 
@@ -41,6 +42,9 @@ internal static class ClientRoutes
 
     /// <summary>An id is the name of a gateway, a colon, and that gateway's own id for the object.</summary>
     private static string GatewayOf(ApiCall call) => call["id"].Split(':')[0];
+
+    private static async Task<bool> TryCloseAsync(ApiCall call) =>
+        await SmbOpens.TryCloseAsync(call.Gateway, call["id"]) || await NfsClients.TryCloseAsync(call.Gateway, call["id"]);
 
     private static async Task<bool> TryReleaseAsync(ApiCall call) =>
         await NfsClients.TryReleaseLocksAsync(call.Gateway, call["id"]) || await SmbOpens.TryCloseAsync(call.Gateway, call["id"]);

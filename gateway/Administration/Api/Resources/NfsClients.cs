@@ -1,3 +1,5 @@
+using Gateway.FileSystem;
+using Gateway.FileSystem.Leased;
 using Gateway.FileSystem.Locks;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
@@ -14,8 +16,9 @@ internal static class NfsClients
         where peer.Calls > 0
         group peer by peer.Address into host
         let users = host.SelectMany(peer => peer.Admissions).Select(admission => admission.Caller.Uid).Distinct().Order()
+        let versions = "NFS " + string.Join(", ", host.Select(peer => peer.UsesNfs4 ? 4 : 3).Distinct().Order())
         select new ClientReport(
-            IdOf(gateway, host.Key.ToPlainText()), "NFS 3", string.Join(", ", users.Select(gateway.Users.Lookup.NameOf)),
+            IdOf(gateway, host.Key.ToPlainText()), versions, string.Join(", ", users.Select(gateway.Users.Lookup.NameOf)),
             host.Key.ToString(), "",
             gateway.Time.GetUtcNow() - gateway.Time.GetElapsedTime(host.Min(peer => peer.FirstCallTimestamp)), 0,
             host.Sum(peer => peer.Calls));
@@ -24,30 +27,65 @@ internal static class NfsClients
 
     public static IEnumerable<LockReport> ListLocks(GatewayParts gateway) =>
         from served in gateway.Trees
-        from held in ListLocks(served.Tree)
+        from held in ListLocks(gateway, served.Tree)
         select new LockReport(
             IdOf(gateway, held.Host), "NFS", "", held.Host, served.Volume, served.Tree.Paths.TextOf(held.Lock.Inode.Number),
             LockReport.RangeOf(held.Lock.Range), held.Lock.Exclusive);
+
+    /// <summary>Only version 4 has opens. They do not say who has made them.</summary>
+    public static IEnumerable<OpenReport> ListOpens(GatewayParts gateway) =>
+        from served in gateway.Trees
+        from open in ListStates(gateway, served.Tree, StateKind.Open)
+        select new OpenReport(
+            IdOf(gateway, open.State), "", open.Host, served.Volume, served.Tree.Paths.TextOf(open.State.File.Number),
+            open.State.Access.HasFlag(ShareAccess.Write), IsAway: false, SurvivesFailover: true);
+
+    public static async Task<bool> TryCloseAsync(GatewayParts gateway, string id)
+    {
+        foreach (var (volume, tree) in gateway.Trees)
+        {
+            if (ListStates(gateway, tree, StateKind.Open).FirstOrDefault(open => IdOf(gateway, open.State) == id).State is not { } found)
+                continue;
+            ApiException.Require(await tree.Opens.Leased.Opens.CloseAsync(found.File, found.Client, found.Number), volume);
+            return true;
+        }
+
+        return false;
+    }
 
     public static async Task<bool> TryReleaseLocksAsync(GatewayParts gateway, string id)
     {
         var isFound = false;
         foreach (var (volume, tree) in gateway.Trees)
         {
-            var clients = ListLocks(tree).Where(held => IdOf(gateway, held.Host) == id)
-                .Select(held => held.Lock.Owner).DistinctBy(owner => Convert.ToHexString(owner.Client)).ToList();
-            foreach (var owner in clients) ApiException.Require(await tree.Locks.ReleaseClientAsync(owner.Client), volume);
-            isFound |= clients.Count > 0;
+            var own = ListLocks(gateway, tree).Where(held => IdOf(gateway, held.Host) == id).ToList();
+            if (own.Count == 0) continue;
+            isFound = true;
+            if (gateway.Server.Protocols is { } protocols
+                && await protocols.Nfs4.Hosts.ReleaseLocksAsync(tree, own[0].Host) is var status and not FileStatus.NoEntry)
+            {
+                ApiException.Require(status, volume);
+            }
+
+            foreach (var owner in own.Select(held => held.Lock.Owner).DistinctBy(owner => Convert.ToHexString(owner.Client)))
+                ApiException.Require(await tree.Locks.ReleaseClientAsync(owner.Client), volume);
         }
 
         return isFound;
     }
 
-    private static IEnumerable<(LockRequest Lock, string Host)> ListLocks(FileTree tree)
+    private static string IdOf(GatewayParts gateway, LeasedState open) => IdOf(gateway, $"nfs-{open.Number:x}");
+
+    private static IEnumerable<(LeasedState State, string Host)> ListStates(GatewayParts gateway, FileTree tree, StateKind kind) =>
+        gateway.Server.Protocols?.Nfs4.Hosts.List(tree, kind) ?? [];
+
+    private static IEnumerable<(LockRequest Lock, string Host)> ListLocks(GatewayParts gateway, FileTree tree)
     {
         var names = ClientMonitors.ListNames(tree.Monitors);
+        var leased = ListStates(gateway, tree, StateKind.Locks).ToLookup(one => (one.State.File.Number, one.State.Owner), one => one.Host);
         return tree.Locks.ListAll().Select(held => (
             held,
-            names.GetValueOrDefault(Convert.ToHexString(held.Owner.Client)) ?? LockClient.AddressIn(held.Owner.Client).ToPlainText()));
+            leased[(held.Inode.Number, held.Owner)].FirstOrDefault() ?? names.GetValueOrDefault(Convert.ToHexString(held.Owner.Client))
+            ?? LockClient.AddressIn(held.Owner.Client).ToPlainText()));
     }
 }

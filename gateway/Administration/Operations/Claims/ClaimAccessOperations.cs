@@ -68,9 +68,15 @@ internal sealed class ClaimAccessOperations(GatewayParts gateway)
     public Task RevokeAsync(CancellationToken cancellation) => gateway.ClaimAccess.ChangeAsync(
         known => gateway.Time.GetUtcNow() is var now && now > known.Revoked ? known with { Revoked = now } : known, cancellation);
 
-    /// <summary>The NLM locks that were taken under one host name, from any address.</summary>
-    private static async Task ReleaseHostLocksAsync(FileTree tree, string hostName, CancellationToken cancellation)
+    /// <summary>The locks that were taken under one host name, from any address.</summary>
+    private async Task ReleaseHostLocksAsync(FileTree tree, string hostName, CancellationToken cancellation)
     {
+        if (gateway.Server.Protocols is { } protocols
+            && await protocols.Nfs4.Hosts.ReleaseLocksAsync(tree, hostName) is var status and not FileStatus.NoEntry)
+        {
+            ClaimErrors.Require(status);
+        }
+
         var host = Encoding.UTF8.GetBytes(hostName);
 
         // A host that only waits for a lock is monitored, and one that came when the list of monitors was full only has locks.

@@ -55,10 +55,12 @@ internal static class AttributeOperations
 
     public static async ValueTask<Nfs4Status> SetAsync(Compound compound)
     {
-        var (stateid, attributes, place) = (Nfs4Stateid.Read(ref compound.Input), Nfs4Attributes.Read(ref compound.Input), compound.Current);
+        var (stateid, attributes, place) =
+            (Nfs4Stateid.Read(ref compound.Input), Nfs4Attributes.Read(ref compound.Input), compound.Current);
         var status = AttributeReader.Read(attributes, compound.MinorVersion, out var changes);
         if (status == Nfs4Status.Ok && attributes.Mask.Has(Nfs4Attr.ModeUmask)) status = Nfs4Status.Invalid;
-        if (status == Nfs4Status.Ok && changes.Size is not null) status = await Stateids.CheckUseAsync(compound, place, stateid, ShareAccess.Write);
+        if (status == Nfs4Status.Ok && changes.Size is not null)
+            status = await Stateids.CheckUseAsync(compound, place, stateid, ShareAccess.Write);
         if (status != Nfs4Status.Ok) return status;
         var reply = SlotReply.Of(compound, (output, _) => attributes.Mask.Write(output));
         return reply.Answer(compound, (await place.Tree.Attributes.SetAsync(place.Inode, changes, null, place.At.Caller, reply)).Status);

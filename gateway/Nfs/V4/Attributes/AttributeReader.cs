@@ -13,7 +13,8 @@ internal static class AttributeReader
     private const long SecondsMax = 910_692_730_085;
 
     public static Nfs4Bitmap Settable { get; } = Nfs4Bitmap.Of(
-        Nfs4Attr.Size, Nfs4Attr.Mode, Nfs4Attr.Owner, Nfs4Attr.OwnerGroup, Nfs4Attr.TimeAccessSet, Nfs4Attr.TimeCreate, Nfs4Attr.TimeModifySet,
+        Nfs4Attr.Size, Nfs4Attr.Mode, Nfs4Attr.Owner, Nfs4Attr.OwnerGroup, Nfs4Attr.TimeAccessSet, Nfs4Attr.TimeCreate,
+        Nfs4Attr.TimeModifySet,
         Nfs4Attr.ModeUmask);
 
     public static Nfs4Status Read(in Nfs4Attributes attributes, uint minorVersion, out AttributeChanges changes)
@@ -36,7 +37,11 @@ internal static class AttributeReader
             Nfs4Attr.TimeAccessSet => changes with { AccessTime = ReadTimeChange(ref input, ref status) },
             Nfs4Attr.TimeCreate => changes with { BirthTime = ReadTime(ref input, ref status) },
             Nfs4Attr.TimeModifySet => changes with { ModifyTime = ReadTimeChange(ref input, ref status) },
-            _ => changes with { Mode = ReadMode(ref input, Permissions.All, ref status), Umask = ReadMode(ref input, 0b111_111_111, ref status) },
+            _ => changes with
+            {
+                Mode = ReadMode(ref input, Permissions.All, ref status),
+                Umask = ReadMode(ref input, 0b111_111_111, ref status),
+            },
         };
 
     private static ulong ReadUpTo(ulong value, ulong valueMax, Nfs4Status error, ref Nfs4Status status)
@@ -50,7 +55,8 @@ internal static class AttributeReader
 
     private static uint ReadId(ref XdrInput input, ref Nfs4Status status)
     {
-        if (!uint.TryParse(input.ReadOpaque().Span, NumberStyles.None, CultureInfo.InvariantCulture, out var id)) status = Nfs4Status.BadOwner;
+        if (!uint.TryParse(input.ReadOpaque().Span, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
+            status = Nfs4Status.BadOwner;
         return id;
     }
 

@@ -64,14 +64,15 @@ internal static class AttributeWriter
     });
 
     private static readonly Nfs4Bitmap Readable =
-        Nfs4Bitmap.Of([.. Enumerable.Range(0, Encoders.Length).Where(number => Encoders[number] is not null).Select(number => (Nfs4Attr)number)]);
+        Nfs4Bitmap.Of(
+            [.. Enumerable.Range(0, Encoders.Length).Where(number => Encoders[number] is not null).Select(number => (Nfs4Attr)number)]);
 
     /// <summary>Version 4.1 has those below this one.</summary>
     private static readonly Nfs4Bitmap OfFirstVersion = new((UInt128.One << (int)Nfs4Attr.CloneBlockSize) - 1);
 
     private delegate void Encoder(XdrWriter output, in Described described, uint minorVersion);
 
-    /// <summary>To ask for one of these is invalid (§5.5).</summary>
+    /// <summary>To ask for one of these is invalid (RFC 8881 §5.5).</summary>
     public static Nfs4Bitmap WriteOnly { get; } = Nfs4Bitmap.Of(Nfs4Attr.TimeAccessSet, Nfs4Attr.TimeModifySet, Nfs4Attr.ModeUmask);
 
     /// <summary>Those that need <see cref="Described.Space"/>.</summary>
@@ -102,7 +103,7 @@ internal static class AttributeWriter
         foreach (var attribute in wanted) Encoders[(int)attribute]!(output, described, minorVersion);
     }
 
-    // As a decimal number, which clients with AUTH_SYS take without a mapping (§5.9).
+    // As a decimal number, which clients with AUTH_SYS take without a mapping (RFC 8881 §5.9).
     private static void WriteId(XdrWriter output, uint id)
     {
         Span<byte> digits = stackalloc byte[10];

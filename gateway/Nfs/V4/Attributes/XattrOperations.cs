@@ -41,10 +41,13 @@ internal static class XattrOperations
         var args = SetXattr4Args.Read(ref compound.Input);
         return args.Option > SetXattr4Args.Replace ? new(Nfs4Status.Invalid)
             : args.Value.Length > FileSystemLimits.ExtendedAttributesBytesMax ? new(Nfs4Status.ExtendedAttributeTooBig)
-            : ChangeAsync(compound, args.Name, args.Value.ToArray(), args.Option == SetXattr4Args.Either ? null : args.Option == SetXattr4Args.Replace);
+            : ChangeAsync(
+                compound, args.Name, args.Value.ToArray(),
+                args.Option == SetXattr4Args.Either ? null : args.Option == SetXattr4Args.Replace);
     }
 
-    public static ValueTask<Nfs4Status> RemoveAsync(Compound compound) => ChangeAsync(compound, compound.Input.ReadOpaque(), null, exists: true);
+    public static ValueTask<Nfs4Status> RemoveAsync(Compound compound) =>
+        ChangeAsync(compound, compound.Input.ReadOpaque(), null, exists: true);
 
     private static Nfs4Status CheckName(ReadOnlyMemory<byte> name) =>
         name.Length > FileSystemLimits.ExtendedAttributeNameBytesMax ? Nfs4Status.NameTooLong
@@ -65,7 +68,8 @@ internal static class XattrOperations
     {
         if (CheckName(name) is var refusal and not Nfs4Status.Ok) return refusal;
         var (place, reply) = (compound.Current, SlotReply.Of(compound, (output, result) => result.Inode.ToNfs4().Write(output)));
-        var changed = await place.Tree.Attributes.ChangeExtendedAsync(place.Inode, new(name.ToArray(), value, exists), place.At.Caller, reply);
+        var changed = await place.Tree.Attributes.ChangeExtendedAsync(
+            place.Inode, new(name.ToArray(), value, exists), place.At.Caller, reply);
         return changed.Status == FileStatus.NoEntry ? Nfs4Status.NoExtendedAttribute : reply.Answer(compound, changed.Status);
     }
 }

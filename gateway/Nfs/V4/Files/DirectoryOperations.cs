@@ -21,7 +21,8 @@ internal static class DirectoryOperations
         if (args.BytesMax < ReadDir4Args.EmptyBytes) return Nfs4Status.TooSmall;
         var list = new EntryList(compound, args with { Wanted = args.Wanted.Intersect(AttributeWriter.OfEntries(compound.MinorVersion)) });
         if (place.Pseudo is { } pseudo) return list.End(await ListAsync(compound, pseudo, args, list));
-        if (args.Wanted.Overlaps(AttributeWriter.Space)) list.Space = (await place.At.ReadSpaceAsync(place.Inode, compound.Call.Aborted)).Statistics;
+        if (args.Wanted.Overlaps(AttributeWriter.Space))
+            list.Space = (await place.At.ReadSpaceAsync(place.Inode, compound.Call.Aborted)).Statistics;
         var read = await place.Tree.Directories.ListAsync(place.Inode, args.Cookie, list, place.At.Caller, compound.Call.Aborted);
         return read.Status == FileStatus.Ok ? list.End(read.EndOfDirectory) : read.Status.ToNfs4();
     }
@@ -47,11 +48,14 @@ internal static class DirectoryOperations
     {
         var pseudo = Described.Of(child);
         if (!child.IsExportFor(compound.Call.Peer)) return pseudo;
-        var export = compound.Exports.Exports.FirstOrDefault(one => one.PathNames.Count == child.Path.Count && ExportPath.IsPrefix(one.PathNames, child.Path));
+        var export = compound.Exports.Exports.FirstOrDefault(
+            one => one.PathNames.Count == child.Path.Count && ExportPath.IsPrefix(one.PathNames, child.Path));
         if (export is null) return null;
         var (status, root) = await PathOperations.EnterAsync(compound, export);
         if (status == Nfs4Status.Ok && root.Unmet is not null) status = Nfs4Status.WrongSecurity;
-        var described = status == Nfs4Status.Ok ? await Described.ReadAsync(root, wanted, compound.Call.Aborted) : new() { Status = status };
+        var described = status == Nfs4Status.Ok
+            ? await Described.ReadAsync(root, wanted, compound.Call.Aborted)
+            : new() { Status = status };
         return described.Status == Nfs4Status.Ok ? described : pseudo with { Status = described.Status };
     }
 

@@ -12,7 +12,9 @@ internal static class HandleOperations
     }
 
     public static Nfs4Status Put(Compound compound) =>
-        compound.Enter(compound.Input.ReadOpaque().Span, out compound.Current) is var status and not Nfs4Status.Ok ? status : CheckWeak(compound);
+        compound.Enter(compound.Input.ReadOpaque().Span, out compound.Current) is var status and not Nfs4Status.Ok
+            ? status
+            : CheckWeak(compound);
 
     public static Nfs4Status Restore(Compound compound)
     {
@@ -33,7 +35,7 @@ internal static class HandleOperations
         return Nfs4Status.Ok;
     }
 
-    // §2.6.3.1.1: some operations report it themselves, or are how a client asks for the flavors.
+    // RFC 8881 §2.6.3.1.1: some operations report it themselves, or are how a client asks for the flavors.
     private static Nfs4Status CheckWeak(Compound compound)
     {
         if (compound.Current.Unmet is not { } unmet) return Nfs4Status.Ok;

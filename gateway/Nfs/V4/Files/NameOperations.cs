@@ -15,7 +15,8 @@ internal static class NameOperations
         if (args.Type is <= Nfs4FileType.File or > Nfs4FileType.Fifo) return Nfs4Status.BadType;
         if (Nfs4Translation.CheckName(args.Name.Span) is var refusal and not Nfs4Status.Ok) return refusal;
         if (args.Attributes.Mask.Has(Nfs4Attr.Size)) return Nfs4Status.Invalid;
-        if (AttributeReader.Read(args.Attributes, compound.MinorVersion, out var changes) is var invalid and not Nfs4Status.Ok) return invalid;
+        if (AttributeReader.Read(args.Attributes, compound.MinorVersion, out var changes) is var invalid and not Nfs4Status.Ok)
+            return invalid;
         var reply = new SlotReply(compound, (reply, rows, result) => reply.Store(
             rows,
             output =>
@@ -28,7 +29,8 @@ internal static class NameOperations
         var made = await (args.Type switch
         {
             Nfs4FileType.Directory => inodes.MakeDirectoryAsync(place.Inode, args.Name.Span, changes, caller, reply),
-            Nfs4FileType.SymbolicLink => inodes.MakeSymbolicLinkAsync(place.Inode, args.Name.Span, args.Target.Span, changes, caller, reply),
+            Nfs4FileType.SymbolicLink =>
+                inodes.MakeSymbolicLinkAsync(place.Inode, args.Name.Span, args.Target.Span, changes, caller, reply),
             _ => inodes.MakeSpecialAsync(
                 place.Inode, args.Name.Span, (InodeType)args.Type, new(args.Device.Major, args.Device.Minor), changes, caller, reply),
         });

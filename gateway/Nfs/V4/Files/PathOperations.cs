@@ -58,7 +58,9 @@ internal static class PathOperations
     public static async ValueTask<(Nfs4Status Status, Place Found)> EnterAsync(Compound compound, Export export)
     {
         var (status, tree, inode) = await ExportWalk.FindAsync(export, []);
-        return status == FileStatus.Ok ? (compound.Enter(export.HandleOf(tree, inode).Span, out var root), root) : (status.ToNfs4(), default);
+        return status == FileStatus.Ok
+            ? (compound.Enter(export.HandleOf(tree, inode).Span, out var root), root)
+            : (status.ToNfs4(), default);
     }
 
     private static Nfs4Status MoveTo(Compound compound, in Place found)
@@ -74,7 +76,9 @@ internal static class PathOperations
         if (pseudo.Find(name.Span, call.Peer) is { } child)
         {
             if (!child.IsExportFor(call.Peer)) return (Nfs4Status.Ok, new Place(child));
-            export = compound.Exports.Find(call, child.Path, out isRefused) is { } found && found.PathNames.Count == child.Path.Count ? found : null;
+            export = compound.Exports.Find(call, child.Path, out isRefused) is { } found && found.PathNames.Count == child.Path.Count
+                ? found
+                : null;
         }
         else if (pseudo.ClaimsOf is { } volume && Encoding.UTF8.GetString(name.Span) is var claim && ClaimName.IsValid(claim))
         {
@@ -103,11 +107,11 @@ internal static class PathOperations
     private static PseudoDirectory? FindAbove(Compound compound, Export export) => export.PathNames.Aggregate(
         (PseudoDirectory?)compound.Exports.PseudoRoot, (directory, name) => directory?.Find(name, compound.Call.Peer))?.Parent;
 
-    // Unlike a lookup, they have no error for a symbolic link (§15.2).
+    // Unlike a lookup, they have no error for a symbolic link (RFC 8881 §15.2).
     private static Nfs4Status AnswerFlavors(Compound compound, Nfs4Status status, in Place found) =>
         status == Nfs4Status.Ok ? WriteFlavors(compound, found) : status == Nfs4Status.SymbolicLink ? Nfs4Status.NotDirectory : status;
 
-    // Both operations consume the current handle (§2.6.3.1.1.8).
+    // Both operations consume the current handle (RFC 8881 §2.6.3.1.1.8).
     private static Nfs4Status WriteFlavors(Compound compound, in Place place)
     {
         var protection = place.Pseudo?.FlavorsFor(compound.Call.Peer) ?? (place.IsInVolume ? place.At.Export : place.Unmet)?.Protection;

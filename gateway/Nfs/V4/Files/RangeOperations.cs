@@ -71,7 +71,8 @@ internal static class RangeOperations
     {
         var (from, to) = (compound.Saved, compound.Current);
         return (await to.Tree.Ranges.CloneAsync(
-            from.Inode, (long)args.SourceOffset, to.Inode, (long)args.TargetOffset, length, to.At.Caller, DataAccess.OwnerOverride)).ToNfs4();
+            from.Inode, (long)args.SourceOffset, to.Inode, (long)args.TargetOffset, length, to.At.Caller,
+            DataAccess.OwnerOverride)).ToNfs4();
     }
 
     // The verifier is that from before the first write, so that the client's COMMIT finds any loss.
@@ -88,8 +89,8 @@ internal static class RangeOperations
             if (read.Status != FileStatus.Ok) return read.Status.ToNfs4();
             if (read.Bytes == 0) break;
             var written = await to.Tree.Writer.WriteAsync(
-                to.Inode, (long)args.TargetOffset + done, new ReadOnlySequence<byte>(bytes[..read.Bytes]), WriteStability.Unstable, to.At.Caller,
-                DataAccess.OwnerOverride);
+                to.Inode, (long)args.TargetOffset + done, new ReadOnlySequence<byte>(bytes[..read.Bytes]),
+                WriteStability.Unstable, to.At.Caller, DataAccess.OwnerOverride);
             if (written.Status != FileStatus.Ok) return written.Status.ToNfs4();
             done += read.Bytes;
         }
@@ -100,7 +101,8 @@ internal static class RangeOperations
 
     private static async ValueTask<(Nfs4Status Status, long End)> CheckAsync(Compound compound, Allocate4Args args) =>
         args.Length == 0 ? (Nfs4Status.Invalid, 0)
-        : args.Offset > FileSystemLimits.FileBytesMax || args.Length > FileSystemLimits.FileBytesMax - args.Offset ? (Nfs4Status.FileTooBig, 0)
+        : args.Offset > FileSystemLimits.FileBytesMax || args.Length > FileSystemLimits.FileBytesMax - args.Offset
+            ? (Nfs4Status.FileTooBig, 0)
         : (await CheckWriteAsync(compound, args.Stateid), (long)(args.Offset + args.Length));
 
     private static async ValueTask<(Nfs4Status Status, long Length)> CheckAsync(Compound compound, Clone4Args args)
@@ -127,8 +129,10 @@ internal static class RangeOperations
     // An empty read checks the right, is audited, and makes SMB clients write back what they cache.
     private static async ValueTask<(Nfs4Status Status, long Size)> CheckReadAsync(Compound compound, Place file, Nfs4Stateid stateid)
     {
-        if (await Stateids.CheckUseAsync(compound, file, stateid, ShareAccess.Read) is var refusal and not Nfs4Status.Ok) return (refusal, 0);
-        var read = await file.Tree.Reader.ReadAsync(file.Inode, 0, default, file.At.Caller, DataAccess.OwnerOverride, compound.Call.Aborted);
+        if (await Stateids.CheckUseAsync(compound, file, stateid, ShareAccess.Read) is var refusal and not Nfs4Status.Ok)
+            return (refusal, 0);
+        var read = await file.Tree.Reader.ReadAsync(
+            file.Inode, 0, default, file.At.Caller, DataAccess.OwnerOverride, compound.Call.Aborted);
         return (read.Status.ToNfs4OfFile(read.Attributes?.Type), read.Attributes?.Size ?? 0);
     }
 }

@@ -66,6 +66,9 @@ internal sealed record ClientIdentity(byte[] Name, ulong Verifier, string Princi
     /// <summary>Safe for logs.</summary>
     public string Text => UserName.ForLog(Encoding.UTF8.GetString(Name));
 
+    /// <summary>The host name that Linux puts at the end, as in "Linux NFSv4.2 desk". For other clients it is only a label.</summary>
+    public string Host => UserName.ForLog(Encoding.UTF8.GetString(Name).Split(' ', '/')[^1]);
+
     public bool HasNameOf(ClientIdentity other) => Name.AsSpan().SequenceEqual(other.Name);
 
     public byte[] ToKey() => [KeyMark, .. SHA256.HashData([.. BitConverter.GetBytes(Verifier), .. Name])];

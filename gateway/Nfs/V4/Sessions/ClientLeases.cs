@@ -3,7 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.V4.Sessions;
 
-/// <summary>Decides when silent clients lose their state. Time counts only while they could have renewed their leases. Any thread.</summary>
+/// <summary>
+/// Decides when silent clients lose their state. Time counts only while they could have renewed their leases. Any thread.
+/// </summary>
 internal sealed class ClientLeases(ClientTable clients, SessionVolumes volumes, TimeProvider time, ILogger logger) : ILeaseKeeper
 {
     /// <summary>After this time a client loses all its state, also if nobody needs it.</summary>
@@ -36,7 +38,8 @@ internal sealed class ClientLeases(ClientTable clients, SessionVolumes volumes, 
     public void Notify(LeasedState wait)
     {
         Session? session;
-        lock (clients.Sync) session = clients.Find(wait.Client) is { IsEnded: false } client ? client.Sessions.FindLast(one => one.Back.IsUp) : null;
+        lock (clients.Sync)
+            session = clients.Find(wait.Client) is { IsEnded: false } client ? client.Sessions.FindLast(one => one.Back.IsUp) : null;
         session?.Back.Notify(session.Id, wait);
     }
 

@@ -62,16 +62,19 @@ internal sealed class ClientOperations(ClientTable clients, ClientLeases leases,
     private bool HoldsFiles(Client client) => clients.HasState(client) && volumes.All.Any(volume => volume.Tree.Opens.Leased.Table.List(
         null, state => state.Client == client.Id && (state.HasLocks || state.Kind == FileSystem.Leased.StateKind.Open)).Count > 0);
 
-    // The cases of §18.35.4. Replaced is a confirmed client of another principal that has made room.
-    private (Nfs4Status Status, Client? Client, Client? Replaced) Exchange(HomeVolume home, ClientIdentity identity, bool updates, RpcPeer peer)
+    // The cases of RFC 8881 §18.35.4. Replaced is a confirmed client of another principal that has made room.
+    private (Nfs4Status Status, Client? Client, Client? Replaced) Exchange(
+        HomeVolume home, ClientIdentity identity, bool updates, RpcPeer peer)
     {
         lock (clients.Sync)
         {
             var named = clients.Living.Where(client => client.Home == home && client.Identity.HasNameOf(identity)).ToList();
             var confirmed = named.Find(client => client.Created is not null);
-            var (isSameStart, isSameUser) = (confirmed?.Identity.Verifier == identity.Verifier, confirmed?.Identity.Principal == identity.Principal);
+            var (isSameStart, isSameUser) =
+                (confirmed?.Identity.Verifier == identity.Verifier, confirmed?.Identity.Principal == identity.Principal);
             if (isSameStart && isSameUser) return (Nfs4Status.Ok, confirmed, null);
-            if (updates) return (confirmed is null ? Nfs4Status.NoEntry : isSameStart ? Nfs4Status.NotOwner : Nfs4Status.NotSame, null, null);
+            if (updates)
+                return (confirmed is null ? Nfs4Status.NoEntry : isSameStart ? Nfs4Status.NotOwner : Nfs4Status.NotSame, null, null);
             if (confirmed is not null && IsInUse(confirmed, isSameUser, peer)) return (Nfs4Status.ClientIdInUse, null, null);
             named.FindAll(client => client != confirmed || !isSameUser).ForEach(clients.End);
             var added = clients.TryAdd(home, identity, peer);

@@ -61,7 +61,8 @@ internal static class ClientRows
     private static Client Read(HomeVolume home, ulong id, XdrInput input, TimeProvider time)
     {
         if (input.ReadUInt32() != Version) input.Fail();
-        var identity = new ClientIdentity(input.ReadOpaque().ToArray(), input.ReadUInt64(), Encoding.UTF8.GetString(input.ReadOpaque().Span));
+        var identity = new ClientIdentity(
+            input.ReadOpaque().ToArray(), input.ReadUInt64(), Encoding.UTF8.GetString(input.ReadOpaque().Span));
         var client = new Client(home, id, identity)
         {
             Address = input.ReadOpaque() is { Length: 4 or 16 } address ? new IPAddress(address.Span) : null,
@@ -72,7 +73,8 @@ internal static class ClientRows
         for (var left = input.ReadUpTo(ClientTable.SessionsOfClientMax); left > 0; left--)
         {
             var (session, fore) = (input.ReadUInt128(), Nfs4Channel.Read(ref input).Within(Session.Limits));
-            client.Sessions.Add(new Session(client, session, fore, isRestored: true) { Back = BackChannel.Lost(input.ReadBoolean(), time) });
+            client.Sessions.Add(
+                new Session(client, session, fore, isRestored: true) { Back = BackChannel.Lost(input.ReadBoolean(), time) });
         }
 
         return input.IsComplete ? client : throw new InvalidDataException("A row of an NFSv4 client is malformed.");

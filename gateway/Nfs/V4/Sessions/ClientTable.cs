@@ -149,7 +149,8 @@ internal sealed class ClientTable(SessionVolumes volumes, TimeProvider time, ILo
         return true;
     }
 
-    public Task DeleteSlotsAsync(Session session) => Task.WhenAll(volumes.All.Select(volume => SlotRows.DeleteAsync(volume.Tree, session.Id)));
+    public Task DeleteSlotsAsync(Session session) =>
+        Task.WhenAll(volumes.All.Select(volume => SlotRows.DeleteAsync(volume.Tree, session.Id)));
 
     private static bool IsAt(Client client, RpcPeer peer) => peer.Address.Equals(client.Address);
 }

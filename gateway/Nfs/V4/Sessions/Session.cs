@@ -15,7 +15,8 @@ internal sealed class Session(Client client, UInt128 id, Nfs4Channel fore, bool 
 
     /// <summary>What a client may ask for at most.</summary>
     public static Nfs4Channel Limits { get; } = new(
-        Nfs4Protocol.TransferBytesMax + (16 << 10), Nfs4Protocol.TransferBytesMax + (16 << 10), CachedBytesMax, OperationsMax: 64, Slots: 64);
+        Nfs4Protocol.TransferBytesMax + (16 << 10), Nfs4Protocol.TransferBytesMax + (16 << 10), CachedBytesMax, OperationsMax: 64,
+        Slots: 64);
 
     public Client Client => client;
 

@@ -3,7 +3,9 @@ using Gateway.Protocol.Nfs4;
 
 namespace Gateway.Nfs.V4.Sessions;
 
-/// <summary>BACKCHANNEL_CTL, BIND_CONN_TO_SESSION, CREATE_SESSION and DESTROY_SESSION: RFC 8881 §18.33, §18.34, §18.36 and §18.37.</summary>
+/// <summary>
+/// BACKCHANNEL_CTL, BIND_CONN_TO_SESSION, CREATE_SESSION and DESTROY_SESSION: RFC 8881 §18.33, §18.34, §18.36 and §18.37.
+/// </summary>
 internal sealed class SessionOperations(ClientTable clients, ClientLeases leases, SessionVolumes volumes, TimeProvider time)
 {
     /// <summary>A channel with less could not carry a SEQUENCE.</summary>
@@ -52,7 +54,7 @@ internal sealed class SessionOperations(ClientTable clients, ClientLeases leases
         return Nfs4Status.Ok;
     }
 
-    // Without protection of the state, every connection may carry the fore channel (§2.10.3.1).
+    // Without protection of the state, every connection may carry the fore channel (RFC 8881 §2.10.3.1).
     public async ValueTask<Nfs4Status> BindAsync(Compound compound)
     {
         var (args, peer) = (BindConnection4.Read(ref compound.Input), compound.Call.Peer);
@@ -71,7 +73,7 @@ internal sealed class SessionOperations(ClientTable clients, ClientLeases leases
 
     private static bool IsTooSmall(Nfs4Channel channel) => Math.Min(channel.RequestBytesMax, channel.ReplyBytesMax) < MessageBytesMin;
 
-    // The phases of §18.36.4. Only a success takes a sequence number, because a refusal has changed nothing.
+    // The phases of RFC 8881 §18.36.4. Only a success takes a sequence number, because a refusal has changed nothing.
     private Nfs4Status Create(Client client, in CreateSession4Args args, Compound compound, out CreateSession4Res result)
     {
         var peer = compound.Call.Peer;
@@ -81,17 +83,20 @@ internal sealed class SessionOperations(ClientTable clients, ClientLeases leases
             if (client.IsEnded || leases.IsLapsed(client)) return Nfs4Status.StaleClientId;
             if (client.Created?.Sequence == args.Sequence) return Nfs4Status.Ok;
             if (args.Sequence != unchecked(result.Sequence + 1)) return Nfs4Status.SequenceMisordered;
-            if (client.Created is null && client.Identity.Principal != ClientOperations.PrincipalOf(compound.Call)) return Nfs4Status.ClientIdInUse;
+            if (client.Created is null && client.Identity.Principal != ClientOperations.PrincipalOf(compound.Call))
+                return Nfs4Status.ClientIdInUse;
             if (!clients.HasRoomForSession(client, peer)) return Nfs4Status.NoSpace;
             var back = new BackChannel(compound.MinorVersion, time) { Callback = args.Callback };
             if (args.Options.HasFlag(Nfs4SessionOptions.BackChannel) && args.Back.Slots > 0) back.Bind(peer);
-            var session = new Session(client, new UInt128(client.Id, ClientTable.DrawId()), args.Fore.Within(Session.Limits), isRestored: false)
+            var session = new Session(
+                client, new UInt128(client.Id, ClientTable.DrawId()), args.Fore.Within(Session.Limits), isRestored: false)
             {
                 Back = back,
             };
             var options = args.Options & Nfs4SessionOptions.Persist | (back.IsWanted ? Nfs4SessionOptions.BackChannel : 0);
             client.Sessions.Add(session);
-            client.Created = result = new(session.Id, args.Sequence, options, session.Fore, args.Back with { Slots = Math.Min(args.Back.Slots, 1) });
+            client.Created = result = new(
+                session.Id, args.Sequence, options, session.Fore, args.Back with { Slots = Math.Min(args.Back.Slots, 1) });
             (client.HeardAt, client.Address) = (time.GetTimestamp(), ClientTable.AddressOf(peer));
             return Nfs4Status.Ok;
         }

@@ -6,7 +6,9 @@ using Gateway.Protocol.Nfs4;
 
 namespace Gateway.Nfs.V4.Sessions;
 
-/// <summary>The open volumes as sessions see them: which has the rows of a new client, and for how long all were served. Any thread.</summary>
+/// <summary>
+/// The open volumes as sessions see them: which has the rows of a new client, and for how long all were served. Any thread.
+/// </summary>
 internal sealed class SessionVolumes(ExportTable exports, TimeProvider time)
 {
     /// <summary>The volumes of one address come and go within this time of each other.</summary>

@@ -49,7 +49,8 @@ internal static class SlotRows
         if (!rows.TryGet(KeyOf(request), out var value)) return null;
         var input = new XdrInput(value.ToArray());
         var (version, _, sequence) = (input.ReadUInt32(), input.ReadUInt64(), input.ReadUInt32());
-        var row = new SlotRow(input.ReadUInt128(), input.ReadUInt32(), SavedPlace.Read(ref input), SavedPlace.Read(ref input), input.ReadOpaque());
+        var row = new SlotRow(
+            input.ReadUInt128(), input.ReadUInt32(), SavedPlace.Read(ref input), SavedPlace.Read(ref input), input.ReadOpaque());
         if (version != Version || !input.IsComplete) throw new InvalidDataException("A row of an NFSv4 slot is malformed.");
         return sequence == request.Sequence ? row : null;
     }

@@ -52,7 +52,9 @@ internal sealed class SlotUse
         return Nfs4Status.Ok;
     }
 
-    /// <summary>Call with a reply that is about to be sent. One that only reads runs again instead, unless the client wants it kept.</summary>
+    /// <summary>
+    /// Call with a reply that is about to be sent. One that only reads runs again instead, unless the client wants it kept.
+    /// </summary>
     public void Keep(Compound compound, Nfs4Status status)
     {
         var results = compound.Output.WrittenSpan[ResultsAt..];

@@ -37,13 +37,16 @@ internal static class CloseOperations
         if (!open.Deny.HasFlag(deny) || !open.Access.HasFlag(access) && !client.IsRestored) return Nfs4Status.Invalid;
         var reply = new SlotReply(compound);
         var hasRow = false;
-        var (status, id) = await place.Tree.Opens.Leased.Opens.DowngradeAsync(open, access & open.Access, deny, stateid.Sequence, (rows, id) =>
+        var (status, id) = await place.Tree.Opens.Leased.Opens.DowngradeAsync(
+            open, access & open.Access, deny, stateid.Sequence, (rows, id) =>
         {
             var changed = Stateids.Of(StateKind.Open, id, client.Id);
             reply.Store(rows, changed.Write, stateid: changed);
             hasRow = true;
         });
-        return hasRow || status != FileStatus.Ok ? reply.Answer(compound, status) : Answer(compound, Stateids.Of(StateKind.Open, id, client.Id));
+        return hasRow || status != FileStatus.Ok
+            ? reply.Answer(compound, status)
+            : Answer(compound, Stateids.Of(StateKind.Open, id, client.Id));
     }
 
     private static Nfs4Status Answer(Compound compound, Nfs4Stateid stateid)

@@ -23,12 +23,16 @@ internal static class LockOperations
         if (status == Nfs4Status.Ok) status = await CheckFileAsync(compound, place);
         if (status != Nfs4Status.Ok) return status;
         if (!Stateids.HasState(place)) return AnswerWithoutState(compound, stateid);
-        var (owner, open) = args.NewOwner is { } named ? (new LockOwner(client.Key, named.Name.Span), stateid.Tail) : (state!.Owner, state.Open);
-        var (request, locks) = (new LockRequest(place.Inode, owner, RangeOf(args.Range), IsExclusive(args.Type)), place.Tree.Opens.Leased.Locks);
+        var (owner, open) = args.NewOwner is { } named
+            ? (new LockOwner(client.Key, named.Name.Span), stateid.Tail)
+            : (state!.Owner, state.Open);
+        var (request, locks) =
+            (new LockRequest(place.Inode, owner, RangeOf(args.Range), IsExclusive(args.Type)), place.Tree.Opens.Leased.Locks);
         if (args.IsReclaim && !locks.IsHeld(request)) return Nfs4Status.ReclaimBad;
         var reply = new SlotReply(compound);
         var waits = args.Type >= Nfs4LockType.ReadAndWait;
-        var result = await locks.LockAsync(request, client.Id, open, waits ? place.Handle.Span.ToArray() : null, Recorder(reply, client.Id));
+        var result = await locks.LockAsync(
+            request, client.Id, open, waits ? place.Handle.Span.ToArray() : null, Recorder(reply, client.Id));
         return result.Status == FileStatus.LockConflict ? Deny(compound, result.Conflict!) : reply.Answer(compound, result.Status);
     }
 
@@ -38,7 +42,8 @@ internal static class LockOperations
         var status = args.Range.IsValid ? await CheckFileAsync(compound, place) : Nfs4Status.Invalid;
         if (status != Nfs4Status.Ok || !Stateids.HasState(place)) return status;
         var owner = new LockOwner(compound.Client.Key, args.Owner.Name.Span);
-        var result = await place.Tree.Locks.TestAsync(new(place.Inode, owner, RangeOf(args.Range), IsExclusive(args.Type)), compound.Call.Aborted);
+        var result = await place.Tree.Locks.TestAsync(
+            new(place.Inode, owner, RangeOf(args.Range), IsExclusive(args.Type)), compound.Call.Aborted);
         return result.Conflict is { } conflict ? Deny(compound, conflict) : result.Status.ToNfs4();
     }
 
@@ -50,7 +55,8 @@ internal static class LockOperations
         if (!args.Range.IsValid) return Nfs4Status.Invalid;
         if (state is null) return AnswerWithoutState(compound, stateid);
         var reply = new SlotReply(compound);
-        return reply.Answer(compound, await place.Tree.Opens.Leased.Locks.UnlockAsync(state, RangeOf(args.Range), Recorder(reply, state.Client)));
+        return reply.Answer(
+            compound, await place.Tree.Opens.Leased.Locks.UnlockAsync(state, RangeOf(args.Range), Recorder(reply, state.Client)));
     }
 
     private static bool IsExclusive(Nfs4LockType type) => type is Nfs4LockType.Write or Nfs4LockType.WriteAndWait;

@@ -25,7 +25,7 @@ internal sealed class OpenOperation(Compound compound, Open4Args args, Attribute
         compound.Client.Id, new LockOwner(compound.Client.Key, args.Owner.Name.Span), (ShareAccess)(args.Access & Open4Args.AccessMask),
         (ShareAccess)args.Deny, args.Claim == Nfs4Claim.Reclaim);
 
-    private Nfs4ChangeInfo _directory;
+    private Nfs4Change _directory;
 
     private bool IsExclusive => args.Create >= Nfs4CreateMode.Exclusive;
 
@@ -45,7 +45,7 @@ internal sealed class OpenOperation(Compound compound, Open4Args args, Attribute
         || (args.Access & ~(Open4Args.AccessMask | WishMask | NoticeMask)) != 0
         || args.Create is not null && args.Claim is not (Nfs4Claim.Name or Nfs4Claim.Reclaim) ? Nfs4Status.Invalid : Nfs4Status.Ok;
 
-    // There is no grace period. But a new client must say that it has nothing more to reclaim (§18.51.3).
+    // There is no grace period. But a new client must say that it has nothing more to reclaim (RFC 8881 §18.51.3).
     private static Nfs4Status CheckClaim(in Open4Args args, Client client) => args.Claim switch
     {
         Nfs4Claim.Name => Nfs4Translation.CheckName(args.Name.Span) is var status and not Nfs4Status.Ok ? status : CheckGrace(client),
@@ -73,10 +73,11 @@ internal sealed class OpenOperation(Compound compound, Open4Args args, Attribute
         }
 
         if (found.Status != FileStatus.Ok) return found.Status.ToNfs4OfDirectory(found.Directory?.Type);
-        if (args.Create == Nfs4CreateMode.Guarded || IsExclusive && !directory.Tree.Inodes.HasVerifier(found.Attributes.Inode, args.Verifier))
+        if (args.Create == Nfs4CreateMode.Guarded
+            || IsExclusive && !directory.Tree.Inodes.HasVerifier(found.Attributes.Inode, args.Verifier))
             return Nfs4Status.Exists;
         var change = found.Directory!.Value.ChangeTime.ToChange();
-        (_directory, compound.Current) = (new Nfs4ChangeInfo(IsAtomic: true, change, change), compound.PlaceOf(found.Attributes));
+        (_directory, compound.Current) = (new Nfs4Change(IsAtomic: true, change, change), compound.PlaceOf(found.Attributes));
         return await OpenAsync(isMade: IsExclusive);
     }
 
@@ -116,7 +117,8 @@ internal sealed class OpenOperation(Compound compound, Open4Args args, Attribute
         if (truncates && await opens.IsDeniedAsync(file.Inode, ShareAccess.Write, spared: 0, compound.Call.Aborted))
             return Nfs4Status.ShareDenied;
         var (status, reserved) = await opens.ReserveAsync(file.Inode, _wish, compound.Call.Aborted);
-        if (reserved is null) return status == FileStatus.SharingViolation && _wish.IsReclaim ? Nfs4Status.ReclaimConflict : status.ToNfs4();
+        if (reserved is null)
+            return status == FileStatus.SharingViolation && _wish.IsReclaim ? Nfs4Status.ReclaimConflict : status.ToNfs4();
         if (!truncates && opens.TryConfirm(reserved) is { } id) return Answer(id, isMade);
         try
         {
@@ -140,7 +142,8 @@ internal sealed class OpenOperation(Compound compound, Open4Args args, Attribute
         var lacksWrite = writes && !access.Granted.HasFlag(AccessRights.Modify);
         var lacksRead = _wish.Access.HasFlag(ShareAccess.Read) && (access.Granted & Reads) == 0;
         if (!lacksWrite && !lacksRead || wasOpen && inode.Uid == file.At.Caller.Uid) return Nfs4Status.Ok;
-        file.Tree.Mutations.Volume.Audit.ReportUse(lacksWrite ? AuditAction.Write : AuditAction.Read, file.Inode, file.At.Caller, FileStatus.AccessDenied);
+        file.Tree.Mutations.Volume.Audit.ReportUse(
+            lacksWrite ? AuditAction.Write : AuditAction.Read, file.Inode, file.At.Caller, FileStatus.AccessDenied);
         return Nfs4Status.Access;
     }
 
@@ -153,7 +156,8 @@ internal sealed class OpenOperation(Compound compound, Open4Args args, Attribute
             : await states.ChangeAsync(rows => Confirm(reply, rows));
         return reply.Answer(compound, status);
 
-        void Confirm(SlotReply reply, MutationContext rows) => Store(reply, rows, Describe(states.Opens.Confirm(rows, reserved), _directory, set));
+        void Confirm(SlotReply reply, MutationContext rows) =>
+            Store(reply, rows, Describe(states.Opens.Confirm(rows, reserved), _directory, set));
     }
 
     private static void Store(SlotReply reply, MutationContext rows, Open4Res result, InodeId? made = null) =>
@@ -168,7 +172,7 @@ internal sealed class OpenOperation(Compound compound, Open4Args args, Attribute
     }
 
     // Without PRESERVE_UNLINKED: an open of the last second before a crash does not keep its file, so Linux is to rename it instead.
-    private Open4Res Describe(StateId id, Nfs4ChangeInfo directory, Nfs4Bitmap set) => new(
+    private Open4Res Describe(StateId id, Nfs4Change directory, Nfs4Bitmap set) => new(
         Stateids.Of(StateKind.Open, id, _wish.Client), directory, Open4Res.PosixLocks | Open4Res.MayNotifyLock, set,
         (args.Access & WishMask) switch
         {

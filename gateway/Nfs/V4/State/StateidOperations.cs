@@ -26,7 +26,8 @@ internal sealed class StateidOperations(SessionVolumes volumes)
 
     public ValueTask<Nfs4Status> FreeAsync(Compound compound)
     {
-        var status = Find(compound, Stateids.Resolve(compound.Current, Nfs4Stateid.Read(ref compound.Input)), out var states, out var state);
+        var status = Find(
+            compound, Stateids.Resolve(compound.Current, Nfs4Stateid.Read(ref compound.Input)), out var states, out var state);
         if (status != Nfs4Status.Ok || state is null) return new(status);
         return new(state.Kind == StateKind.Locks && states!.Locks.TryFree(state) ? Nfs4Status.Ok : Nfs4Status.LocksHeld);
     }

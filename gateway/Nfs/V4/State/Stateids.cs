@@ -6,7 +6,9 @@ using Gateway.Protocol.Nfs4;
 
 namespace Gateway.Nfs.V4.State;
 
-/// <summary>Makes and checks stateids (RFC 8881 §8.2). A stateid grants no right: every read and write is checked as in version 3.</summary>
+/// <summary>
+/// Makes and checks stateids (RFC 8881 §8.2). A stateid grants no right: every read and write is checked as in version 3.
+/// </summary>
 /// <remarks>
 /// <code>
 /// kind (1) | check (3) | number (8)
@@ -65,7 +67,8 @@ internal static class Stateids
     public static ValueTask<Nfs4Status> CheckUseAsync(Compound compound, in Place place, Nfs4Stateid stateid, ShareAccess access)
     {
         stateid = Resolve(place, stateid);
-        if (stateid == Nfs4Stateid.Anonymous || stateid == Nfs4Stateid.ReadBypass) return CheckDenialsAsync(compound, place, access, spared: 0);
+        if (stateid == Nfs4Stateid.Anonymous || stateid == Nfs4Stateid.ReadBypass)
+            return CheckDenialsAsync(compound, place, access, spared: 0);
         if (Find(compound, place, stateid, null, out var state) is var status and not Nfs4Status.Ok) return new(status);
         if (state?.IsEnded == true) return new(Nfs4Status.BadStateid);
         var granted = AccessOf(place, state);
@@ -85,7 +88,7 @@ internal static class Stateids
         lock (table.Sync) return table.Find(state.Open)?.Access;
     }
 
-    // §8.2.2. The row of a restored open may be older than what the client has seen.
+    // RFC 8881 §8.2.2. The row of a restored open may be older than what the client has seen.
     private static Nfs4Status CheckVersion(LeasedState state, uint sequence) =>
         sequence == 0 || sequence == state.Version || state is { IsRestored: true, Kind: StateKind.Open } ? Nfs4Status.Ok
         : unchecked((int)(sequence - state.Version)) < 0 ? Nfs4Status.OldStateid

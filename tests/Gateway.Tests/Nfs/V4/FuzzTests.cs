@@ -40,7 +40,11 @@ public sealed class FuzzTests : Nfs4Fixture
         [Op.Lookup] = [.. OfHandle, .. OfName, Access, NoEntry, SymbolicLink],
         [Op.LookupP] = [.. OfHandle, Access, NoEntry, NotDirectory, SymbolicLink],
         [Op.NVerify] = [.. OfHandle, Access, AttributeNotSupported, BadCharacter, Invalid, Same, WrongType],
-        [Op.Open] = [.. OfHandle, .. OfName, .. OfType, .. OfStateid, .. OfSpace, Access, AttributeNotSupported, BadOwner, Exists, FileTooBig, NoEntry, NoGrace, NotOwner, ReclaimBad, ReclaimConflict, ShareDenied],
+        [Op.Open] =
+        [
+            .. OfHandle, .. OfName, .. OfType, .. OfStateid, .. OfSpace, Access, AttributeNotSupported, BadOwner, Exists, FileTooBig, NoEntry, NoGrace, NotOwner,
+            ReclaimBad, ReclaimConflict, ShareDenied,
+        ],
         [Op.OpenDowngrade] = [.. OfHandle, .. OfStateid, Invalid, ReadOnly],
         [Op.PutFh] = [BadHandle, Stale],
         [Op.PutPubFh] = [],

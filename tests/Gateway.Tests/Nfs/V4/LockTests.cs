@@ -152,7 +152,7 @@ public sealed class LockTests : Nfs4Fixture
 
         var told = _other.ReceiveNotification();
         Assert.That((told.MinorVersion, told.Owner.Client), Is.EqualTo((2u, _other.Id)));
-        Assert.That(new[] { told.File.ToArray(), told.Owner.Name.ToArray() }, Is.EqualTo([_handle, Utf8("waiter")]));
+        Assert.That(new[] { told.Handle.ToArray(), told.Owner.Name.ToArray() }, Is.EqualTo([_handle, Utf8("waiter")]));
         Expect(Ok, Wait, _other);
         Assert.That(Rows('w'), Is.Zero);
     }

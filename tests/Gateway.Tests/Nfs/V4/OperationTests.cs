@@ -157,19 +157,19 @@ public sealed class OperationTests : Nfs4Fixture
     [Test]
     public void A_change_of_names_reports_the_directory_before_and_after()
     {
-        (Compound Change, Func<CompoundReply, Nfs4ChangeInfo> Read)[] changes =
+        (Compound Change, Func<CompoundReply, Nfs4Change> Read)[] changes =
         [
-            (InRoot.MakeDirectory("d"), reply => reply.Last<(Nfs4ChangeInfo, Nfs4Bitmap)>().Item1),
+            (InRoot.MakeDirectory("d"), reply => reply.Last<(Nfs4Change, Nfs4Bitmap)>().Item1),
             (InRoot.OpenNew("f"), reply => reply.Last<Open4Res>().Directory),
-            (At(_file).SaveFh().PutFh(Root).Link("l"), reply => reply.Last<Nfs4ChangeInfo>()),
-            (InRoot.Remove("d"), reply => reply.Last<Nfs4ChangeInfo>()),
-            (InRoot.SaveFh().PutFh(_directory).Rename("l", "l"), reply => reply.Last<(Nfs4ChangeInfo, Nfs4ChangeInfo)>().Item1),
-            (At(_directory).SaveFh().PutFh(Root).Rename("l", "l"), reply => reply.Last<(Nfs4ChangeInfo, Nfs4ChangeInfo)>().Item2),
+            (At(_file).SaveFh().PutFh(Root).Link("l"), reply => reply.Last<Nfs4Change>()),
+            (InRoot.Remove("d"), reply => reply.Last<Nfs4Change>()),
+            (InRoot.SaveFh().PutFh(_directory).Rename("l", "l"), reply => reply.Last<(Nfs4Change, Nfs4Change)>().Item1),
+            (At(_directory).SaveFh().PutFh(Root).Rename("l", "l"), reply => reply.Last<(Nfs4Change, Nfs4Change)>().Item2),
         ];
         foreach (var (change, read) in changes)
         {
             var (before, told, after) = (NumberOf(Root, Nfs4Attr.Change), read(Run(change)), NumberOf(Root, Nfs4Attr.Change));
-            Assert.That(told, Is.EqualTo(new Nfs4ChangeInfo(true, before, after)), change.ToString());
+            Assert.That(told, Is.EqualTo(new Nfs4Change(true, before, after)), change.ToString());
             Assert.That(after, Is.Not.EqualTo(before));
         }
     }
