@@ -80,6 +80,8 @@ public sealed class OperateGuideTests : OperateFixture
         await TypeAsync('a', "mount --mkdir -t tmpfs tmpfs /mnt/disk2; nasgate file mkdir /old\n" + capacity.Take("disk add"), "files");
         await TypeAsync('a', capacity.Take("4+2", "4+2", "2+1") + capacity.Take("--directory", "4+2", "2+1") + capacity.Take("--voters 5", "5", "3"), "files");
         Assert.That(await TypeAsync('a', capacity.Take("--protect 1") + "nasgate volume show files", "files"), Does.Contain("1 copy:"));
+        await TypeAsync('a', "mount --mkdir -t tmpfs tmpfs /mnt/disk3\n" + capacity.Take("--kind", "disk2", "disk3"), "files");
+        await RepeatAsync('a', "nasgate disk list | grep /mnt/disk3 | grep -i hdd");
         await RequireWholeAsync('a');
     }
 
