@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Gateway.Cluster.Reports;
 using Gateway.Replication.Backups;
 using Gateway.Replication.Control;
@@ -19,7 +20,8 @@ internal sealed class BackupRun : IAsyncDisposable
     private readonly CheckSchedule _checks;
     private readonly List<(DateTimeOffset At, TaskCompletionSource Done)> _syncs = [];
 
-    /// <summary>Also ends the requests that come too late. It has no timer, so it needs no disposal.</summary>
+    /// <summary>Also ends the requests that come too late.</summary>
+    [SuppressMessage("Usage", "CA2213", Justification = "It has no timer, and late requests still need its token.")]
     private readonly CancellationTokenSource _ended = new();
 
     private volatile BackupProgress _progress;
