@@ -63,6 +63,18 @@ public sealed class VolumeTests : Nfs4Fixture
     }
 
     [Test]
+    public void Content_is_copied_between_volumes_and_not_cloned()
+    {
+        var both = At(MakeFile("source", "content")).SaveFh().Then(At("/second")).OpenNew("target", Nfs4CreateMode.Unchecked);
+        Expect(CrossDevice, both.Add(Nfs4Operation.Clone, default(Clone4Args).Write));
+
+        var reply = Run(both.Add(Nfs4Operation.Copy, default(Copy4Args).Write).Commit().Read());
+
+        Assert.That(reply.Content, Is.EqualTo(Utf8("content")));
+        Assert.That(reply.Last<Copy4Res>(), Is.EqualTo(new Copy4Res(7, Stability: 0, reply.Last<ulong>())));
+    }
+
+    [Test]
     public async Task A_connection_from_before_a_takeover_changes_nothing_there()
     {
         var second = At(Run(At("/second").GetFh()).Handle);
