@@ -50,14 +50,19 @@ internal sealed class SetAttributesMutation(
         inode.Touch(context.ClockNanoseconds, KeepsDeclared);
         if (changes.Size is { } size) SetSize(context, ref inode, size);
         if (changes.Dos is { } dos) inode.Dos = dos;
-        if (changes.AccessTime.Kind != TimeChangeKind.Unchanged) inode.AccessTime = TimeOf(changes.AccessTime, inode);
-        if (changes.ModifyTime.Kind != TimeChangeKind.Unchanged) inode.ModifyTime = TimeOf(changes.ModifyTime, inode);
-        if (changes.BirthTime.Kind != TimeChangeKind.Unchanged) inode.BirthTime = TimeOf(changes.BirthTime, inode);
-        if (changes.DeclaredChangeTime is { } declared) inode.DeclaredChangeTime = declared.Nanoseconds;
+        SetTimes(ref inode);
         InodeRows.Put(context, id.Number, inode);
         if (inode.IsStream && changes.Size is not null) StreamRows.TouchFile(context, inode, Caller.KeptTimes);
         NotifyChange(context, id, inode, Parts(rights != (inode.Uid, inode.Gid, inode.Mode)));
         return Answer(FileStatus.Ok, before, inode);
+    }
+
+    private void SetTimes(ref Inode inode)
+    {
+        if (changes.AccessTime.Kind != TimeChangeKind.Unchanged) inode.AccessTime = TimeOf(changes.AccessTime, inode);
+        if (changes.ModifyTime.Kind != TimeChangeKind.Unchanged) inode.ModifyTime = TimeOf(changes.ModifyTime, inode);
+        if (changes.BirthTime.Kind != TimeChangeKind.Unchanged) inode.BirthTime = TimeOf(changes.BirthTime, inode);
+        if (changes.DeclaredChangeTime is { } declared) inode.DeclaredChangeTime = declared.Nanoseconds;
     }
 
     private FileStatus CheckWithQuotas(MutationContext context, in Inode inode)

@@ -69,8 +69,11 @@ internal sealed class LeasedLocks(LeasedStates states, OpenTable others)
         if (!Table.List(request.Inode.Number, state => state.HasLocks).Exists(state => keeper.IsSilent(state.Client))) return;
         HashSet<LockOwner> inWay;
         using (var rows = others.Store.OpenSnapshot())
-            inWay = [.. LockRows.ReadLocks(rows, request.Inode)
-                .Where(held => held.Lock.ConflictsWith(request)).Select(held => held.Lock.Owner)];
+        {
+            var all = LockRows.ReadLocks(rows, request.Inode).Select(held => held.Lock);
+            inWay = [.. all.Where(held => held.ConflictsWith(request)).Select(held => held.Owner)];
+        }
+
         await states.RevokeAsync(request.Inode, state => state.HasLocks && inWay.Contains(state.Owner));
     }
 

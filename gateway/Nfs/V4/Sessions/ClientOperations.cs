@@ -1,4 +1,3 @@
-using Gateway.Nfs.Exports;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs4;
 using Gateway.Protocol.Wire;

@@ -4,7 +4,6 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Rpc;
-using Gateway.Protocol.Nfs4;
 using Gateway.Replication.Store;
 using Microsoft.Extensions.Logging;
 

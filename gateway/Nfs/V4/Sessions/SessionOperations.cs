@@ -1,4 +1,3 @@
-using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs4;
 
 namespace Gateway.Nfs.V4.Sessions;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Gateway.FileSystem;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;

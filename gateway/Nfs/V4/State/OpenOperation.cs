@@ -73,9 +73,8 @@ internal sealed class OpenOperation(Compound compound, Open4Args args, Attribute
         }
 
         if (found.Status != FileStatus.Ok) return found.Status.ToNfs4OfDirectory(found.Directory?.Type);
-        if (args.Create == Nfs4CreateMode.Guarded
-            || IsExclusive && !directory.Tree.Inodes.HasVerifier(found.Attributes.Inode, args.Verifier))
-            return Nfs4Status.Exists;
+        if (args.Create == Nfs4CreateMode.Guarded) return Nfs4Status.Exists;
+        if (IsExclusive && !directory.Tree.Inodes.HasVerifier(found.Attributes.Inode, args.Verifier)) return Nfs4Status.Exists;
         var change = found.Directory!.Value.ChangeTime.ToChange();
         (_directory, compound.Current) = (new Nfs4Change(IsAtomic: true, change, change), compound.PlaceOf(found.Attributes));
         return await OpenAsync(isMade: IsExclusive);
