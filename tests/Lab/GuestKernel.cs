@@ -73,6 +73,7 @@ internal sealed class GuestKernel : IDisposable
             "rootflags=/", "rw", $"init={init}", $"eth0=tuntap,{tap}", "con=null", "con0=fd:0,fd:1", "quiet",
             $"LAB_WORK={work}", $"LAB_ADDRESS={address}", $"LAB_HOST={server}",
             $"LAB_SCRIPT={script}", $"LAB_GUEST={Path.GetFileName(work)}",
+            $"{LabRun.NfsVersionVariable}={LabRun.NfsVersion}",
             $"LAB_MOUNT_PORT={Environment.GetEnvironmentVariable("LAB_MOUNT_PORT") ?? "2049"}",
             $"LAB_CHECKS={Environment.GetEnvironmentVariable("LAB_CHECKS")?.Replace(' ', ',')}",
             .. (variables ?? new Dictionary<string, string>()).Select(item => $"{item.Key}={item.Value}"),

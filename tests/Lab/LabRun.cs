@@ -6,6 +6,8 @@ namespace Gateway.Lab;
 /// <remarks><c>./test</c> sets <c>LAB_RUN</c> and removes namespaces and directories of that name at the end.</remarks>
 internal static class LabRun
 {
+    public const string NfsVersionVariable = "LAB_NFS_VERSION";
+
     private static int _last;
 
     public static string Name { get; } = Environment.GetEnvironmentVariable("LAB_RUN")
@@ -17,6 +19,11 @@ internal static class LabRun
     /// <summary>The program under test; <c>NASGATE_COMMAND</c> puts another in its place.</summary>
     public static string Program { get; } =
         Environment.GetEnvironmentVariable("NASGATE_COMMAND") ?? Path.Combine(Repository, "nasgate");
+
+    /// <summary>The version with which guests mount, unless their test names one: 3, 4.1 or 4.2.</summary>
+    public static string NfsVersion { get; } = Environment.GetEnvironmentVariable(NfsVersionVariable) ?? "3";
+
+    public static bool UsesNfs4 => NfsVersion != "3";
 
     public static int NextNumber() => Interlocked.Increment(ref _last);
 

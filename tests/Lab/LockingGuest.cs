@@ -18,9 +18,10 @@ internal sealed class LockingGuest : IDisposable
 
     private LockingGuest(GuestKernel kernel) => _kernel = kernel;
 
-    public static async Task<LockingGuest> BootAsync(LabNetwork network, LabDirectory directory, SmbUser? user = null)
+    public static async Task<LockingGuest> BootAsync(LabNetwork network, LabDirectory directory, SmbUser? user = null, string? version = null)
     {
         Dictionary<string, string> variables = user is null ? [] : new() { ["LAB_CREDENTIALS"] = user.CredentialsFile };
+        if (version is not null) variables[LabRun.NfsVersionVariable] = version;
         var guest = new LockingGuest(await GuestKernel.BootAsync(network, directory, "locks.sh", variables, 256));
         await guest.ReadyAsync();
         return guest;
@@ -77,7 +78,7 @@ internal sealed class LockingGuest : IDisposable
         if (!await _kernel.MarkedAsync("ready", CommandMax))
             throw new InvalidOperationException("The locking guest is not ready.");
 
-        var mounted = await RunAsync("grep ' nfs ' /proc/mounts");
+        var mounted = await RunAsync("grep -E ' nfs4? ' /proc/mounts");
         if (mounted.Length == 0)
             throw new InvalidOperationException(File.ReadAllText(Path.Combine(_kernel.Work, "start.log")));
     }

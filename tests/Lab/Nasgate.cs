@@ -25,8 +25,12 @@ internal sealed class Nasgate(LabNetwork network, LabDirectory directory)
     {
         var process = Start(["up", "--data", data, "--listen", LabNetwork.HostAddress, .. more]);
         await process.LineAsync("nasgate: ready", StartMax);
+        await AdmitGuestsAsync();
         return process;
     }
+
+    /// <summary>Switches on the version of NFS with which the guests of this run mount.</summary>
+    public Task AdmitGuestsAsync() => LabRun.UsesNfs4 ? RequireAsync("setting", "set", "nfs4", "on") : Task.CompletedTask;
 
     public Task<HostProcess> NodeAsync(string id, string data, int port, params string[] more) =>
         NodeAtAsync(id, data, $"127.0.0.1:{port}", more);

@@ -122,8 +122,16 @@ lab() {
 # fixture NAME: one class of the lab.
 fixture() {
   need_lab || { fail "$1" "the lab does not work here"; return; }
-  suite Lab "FullyQualifiedName~.$1." "$1"
+  suite Lab "FullyQualifiedName~.$1.&TestCategory!=Nfs4" "$1"
 }
+
+# nfs4 VERSION NAME: the same class, with guests that mount by that version.
+nfs4() {
+  need_lab || { fail "$2-$1" "the lab does not work here"; return; }
+  LAB_NFS_VERSION=$1 suite Lab "FullyQualifiedName~.$2.&TestCategory!=Nfs3" "$2-$1"
+}
+
+nfs4_failovers() { suite_seconds_max=$((${NASGATE_FAILOVERS:-14} * 60 + 900)) fixture Nfs4FailoverTests; }
 
 # The last step may begin just before the minutes are over, and an older version may have to be built first.
 life() {

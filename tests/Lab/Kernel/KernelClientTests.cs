@@ -12,6 +12,7 @@ public sealed class KernelClientTests
     private static readonly TimeSpan ScriptMax = TimeSpan.FromMinutes(18);
 
     private GuestReport _report = null!;
+    private IReadOnlyList<string>? _faults;
 
     [OneTimeSetUp]
     public async Task RunTheScript()
@@ -26,10 +27,19 @@ public sealed class KernelClientTests
             ManyFiles.Create(share, "some", RemovedCount);
         }
 
+        using var capture = LabRun.UsesNfs4 ? await LabCapture.StartAsync(network, directory) : null;
         using var guest = await GuestKernel.BootAsync(
             network, directory, "kernel.sh", new Dictionary<string, string> { ["LAB_FILES"] = $"{FileCount}" });
         _report = await guest.ReportAsync(ScriptMax);
         TestContext.Out.WriteLine(_report.Output);
+        if (capture is not null) _faults = await capture.FindFaultsAsync();
+    }
+
+    [Test, Category("Nfs4")]
+    public void No_packet_is_malformed()
+    {
+        Assume.That(LabRun.UsesNfs4);
+        Assert.That(_faults, Is.Empty);
     }
 
     [TestCase("showmount")]

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Gateway.Lab.Kernel;
 
-/// <summary>NLM and NSM between two kernels: contention, waiting, deadlock, restarts of either side.</summary>
+/// <summary>Locks between two kernels: contention, waiting, deadlock, restarts of either side.</summary>
 [TestFixture, Category("Lab")]
 public sealed class LockTests
 {
@@ -84,7 +84,8 @@ public sealed class LockTests
         Assert.That(await _one.LockAsync(kind + 3, $"wait-{kind} {kind} write 0 0 try"), Is.EqualTo(Refused));
     }
 
-    [Test]
+    /// <summary>Version 4 does not tell the server when a process stops waiting, so a cycle of waits proves nothing there.</summary>
+    [Test, Category("Nfs3")]
     public async Task ADeadlockBetweenKernelsIsRefused()
     {
         // Both read, and both want to write.
@@ -144,7 +145,7 @@ public sealed class LockTests
         const string Address = "10.77.0.200";
         _network.AddAddress(Address);
         await _two.RunAsync($"ip route add {Address} dev eth0; mkdir -p /mnt/second");
-        var mounted = await _two.RunAsync($"time mount -t nfs -o vers=3 {Address}:/files /mnt/second && echo mounted");
+        var mounted = await _two.RunAsync($"time mount -t nfs -o vers=$nfs_version {Address}:/files /mnt/second && echo mounted");
         TestContext.Progress.WriteLine("measured: " + mounted.ReplaceLineEndings(" "));
         Assert.That(mounted, Does.Contain("mounted"));
         Assert.That(await _one.LockAsync("a1", "second fcntl write 0 0 try"), Is.EqualTo(Held));
@@ -156,7 +157,7 @@ public sealed class LockTests
         Assert.That(await _two.RunAsync("umount /mnt/second"), Is.Empty);
     }
 
-    [Test]
+    [Test, Category("Nfs3")]
     public async Task AStatusMonitorThatIsStartedAgainLosesNoLocks()
     {
         Assert.That(await _one.LockAsync("m1", "monitor-before flock write 0 0 try"), Is.EqualTo(Held));
@@ -172,6 +173,7 @@ public sealed class LockTests
     {
         var gateway = _nasgate.Start("up", "--data", _directory["data"], "--listen", "0.0.0.0", "--portmap");
         await gateway.LineAsync("nasgate: ready", Nasgate.StartMax);
+        await _nasgate.AdmitGuestsAsync();
         return gateway;
     }
 }

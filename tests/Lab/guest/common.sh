@@ -1,6 +1,7 @@
 # Words for the scripts of the guest.
 set -u
 share=/mnt/nas
+nfs_version=${LAB_NFS_VERSION:-3}
 export GIT_CONFIG_GLOBAL=/tmp/home/.gitconfig
 
 # check NAME COMMAND...: one result line; the command's own output goes to NAME.log. What takes longer than
@@ -53,15 +54,17 @@ hung() {
 
 measured() { echo "measured: $*"; }
 
-mount_ports() { # without rpcbind, locks local
-  mount -t nfs -o "vers=3,proto=tcp,port=${LAB_PORT:-2049},mountport=${LAB_MOUNT_PORT:-${LAB_PORT:-2049}},nolock,hard${1:+,$1}" \
-    "$LAB_HOST:/files" "${2:-$share}"
+mount_ports() { # without rpcbind, so the locks of version 3 are local
+  local options=vers=$nfs_version,proto=tcp,port=${LAB_PORT:-2049},hard
+  [ "$nfs_version" != 3 ] || options+=,mountport=${LAB_MOUNT_PORT:-${LAB_PORT:-2049}},nolock
+  mount -t nfs -o "$options${1:+,$1}" "$LAB_HOST:/files" "${2:-$share}"
 }
 
-mount_bare() { mount -t nfs -o "vers=3${1:+,$1}" "$LAB_HOST:/files" "${2:-$share}"; }
+mount_bare() { mount -t nfs -o "vers=$nfs_version${1:+,$1}" "$LAB_HOST:/files" "${2:-$share}"; }
 
-# A lock needs the client's own rpcbind and statd.
+# A lock of version 3 needs the client's own rpcbind and statd.
 start_locking() {
+  [ "$nfs_version" = 3 ] || return 0
   rpcbind -w 2>/dev/null || rpcbind
   rpc.statd --no-notify -n "$LAB_ADDRESS"
 }

@@ -19,7 +19,7 @@ mount --bind /run/hosts /etc/hosts
 ip link set lo up
 ip addr add "$LAB_ADDRESS/24" dev eth0
 ip link set eth0 up
-modprobe nfsv3
+modprobe -a nfsv3 nfsv4
 touch "$LAB_WORK/mark.booted"
 bash "$LAB_WORK/guest/$LAB_SCRIPT" > "$LAB_WORK/out" 2>&1
 echo $? > "$LAB_WORK/rc"

@@ -8,7 +8,7 @@ bare_mount() {
   start_locking
   time mount_bare
   cat /proc/mounts
-  grep " $share nfs " /proc/mounts | grep -v nolock
+  grep -E " $share nfs4? .*,vers=$nfs_version," /proc/mounts | grep -v nolock
   flock "$share" true
   touch "$share/locked"
   flock -x "$share/locked" -c 'echo held'
