@@ -66,6 +66,9 @@ internal sealed class FileServer(
     /// <summary>Returns true for a volume that belongs at this gateway, so that its clients should wait for it here.</summary>
     public Func<string, bool> IsExpected { private get; set; } = _ => false;
 
+    /// <inheritdoc cref="Nfs4Server.CarrierOf"/>
+    public Func<IPAddress, string?> CarrierOf { private get; set; } = _ => null;
+
     /// <summary>Also applies to connected clients.</summary>
     public Nfs4Options Nfs4
     {
@@ -489,6 +492,7 @@ internal sealed class FileServer(
             TlsIdentities = TlsIdentities,
             GroupNames = GroupNames,
         };
+        created.Nfs4.CarrierOf = address => CarrierOf(address);
         _protocols = created;
         lock (_nfs4Gate) created.Nfs4.Options = Nfs4;
         created.Export(_claims);

@@ -79,6 +79,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         _deleted = new DeletedVolumes(control);
         Places = new VolumePlaces(options, volume => Find(volume)?.Status, _logger) { Plan = () => address.Plan };
         server.IsExpected = Places.IsExpectedHere;
+        server.CarrierOf = ip => address.Plan.CarrierOf(ip);
     }
 
     /// <inheritdoc cref="KnownNodes.FindOwn"/>

@@ -28,6 +28,10 @@ internal sealed record AddressPlan(
 
     public bool HasOwnAddress(string volume) => MovesAlone(volume) || Given.Any(address => address.Volumes.Contains(volume));
 
+    /// <summary>The volume whose owner has a service address; null for any other address.</summary>
+    public string? CarrierOf(IPAddress address) => Given.FirstOrDefault(given => given.Address.Equals(address))?.Volumes[0]
+        ?? (Record.Find(address) is { } recorded ? Record.CarrierOf(recorded) : null);
+
     /// <summary>The recorded addresses at which clients find the volume, its own first.</summary>
     public IEnumerable<RecordedAddress> AddressesOf(string volume) => Record.Addresses
         .Where(address => address.Volume is null ? IsAtClusterAddress(volume) : address.Volume == volume)

@@ -63,13 +63,22 @@ internal sealed record ClientIdentity(byte[] Name, ulong Verifier, string Princi
     /// <summary>The keys of NLM begin with 1.</summary>
     private const byte KeyMark = 4;
 
+    /// <summary>A gateway's own addresses stay behind in a failover, so a client must take them for another server.</summary>
+    public bool IsAtServiceAddress { get; init; }
+
     /// <summary>Safe for logs.</summary>
     public string Text => UserName.ForLog(Encoding.UTF8.GetString(Name));
 
     /// <summary>The host name that Linux puts at the end, as in "Linux NFSv4.2 desk". For other clients it is only a label.</summary>
     public string Host => UserName.ForLog(Encoding.UTF8.GetString(Name).Split(' ', '/')[^1]);
 
-    public bool HasNameOf(ClientIdentity other) => Name.AsSpan().SequenceEqual(other.Name);
+    private byte AddressMark => IsAtServiceAddress ? (byte)1 : (byte)0;
 
-    public byte[] ToKey() => [KeyMark, .. SHA256.HashData([.. BitConverter.GetBytes(Verifier), .. Name])];
+    public bool HasNameOf(ClientIdentity other) =>
+        IsAtServiceAddress == other.IsAtServiceAddress && Name.AsSpan().SequenceEqual(other.Name);
+
+    public byte[] ToKey() => [KeyMark, .. SHA256.HashData([AddressMark, .. BitConverter.GetBytes(Verifier), .. Name])];
+
+    /// <summary>A client sends the requests for all addresses with one owner to the first of them (RFC 8881 §2.10.5).</summary>
+    public byte[] ToServerOwner(HomeVolume home) => [.. home.Tree.VolumeId.ToByteArray(), AddressMark];
 }

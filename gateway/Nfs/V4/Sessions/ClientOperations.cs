@@ -28,13 +28,16 @@ internal sealed class ClientOperations(ClientTable clients, ClientLeases leases,
         if (!compound.Exports.PseudoRoot.IsVisibleTo(call.Peer)) return Nfs4Status.NotOwner;
         if (volumes.FindHome(call.Peer) is not { } home || home.IsOlder(call.Peer) || !await home.Tree.ConfirmOwnedAsync(call.Aborted))
             return compound.Disconnect();
-        var identity = new ClientIdentity(args.Name.ToArray(), args.Verifier, PrincipalOf(call));
+        var identity = new ClientIdentity(args.Name.ToArray(), args.Verifier, PrincipalOf(call))
+        {
+            IsAtServiceAddress = volumes.CarrierOf(call.Peer.LocalAddress) is not null,
+        };
         var (status, client, replaced) = Exchange(home, identity, (args.Flags & ExchangeId4Args.Update) != 0, call.Peer);
         if (status == Nfs4Status.ClientIdInUse) Log.NameInUse(clients.Logger, call.PeerAddress, identity.Text);
         if (replaced is not null && !await clients.ReleaseAsync(replaced)) return compound.Disconnect();
         if (client is null) return status;
         var (flags, sequence) = client.Created is { } created ? (ExchangeId4Res.Confirmed, unchecked(created.Sequence + 1)) : (0, 1);
-        new ExchangeId4Res(client.Id, sequence, flags | ExchangeId4Res.WithoutPnfs, home.Tree.VolumeId.ToByteArray(), scope.ToByteArray())
+        new ExchangeId4Res(client.Id, sequence, flags | ExchangeId4Res.WithoutPnfs, identity.ToServerOwner(home), scope.ToByteArray())
             .Write(compound.Output);
         return Nfs4Status.Ok;
     }

@@ -10,7 +10,7 @@ namespace Gateway.Nfs.V4.Sessions;
 /// <summary>One row for each confirmed client, with its sessions, in its home volume. Values are XDR.</summary>
 /// <remarks>
 /// <code>
-/// '4' | 'c' | id BE     1 | name | verifier (8) | principal | address | CREATE_SESSION4resok | count | session ...
+/// '4' | 'c' | id BE     1 | name | verifier (8) | principal | at a service address | address | CREATE_SESSION4resok | count | session ...
 /// session               id (16) | channel_attrs4 | has a back channel
 /// </code>
 /// </remarks>
@@ -34,6 +34,7 @@ internal static class ClientRows
         writer.WriteOpaque(client.Identity.Name);
         writer.WriteUInt64(client.Identity.Verifier);
         writer.WriteOpaque(Encoding.UTF8.GetBytes(client.Identity.Principal));
+        writer.WriteBoolean(client.Identity.IsAtServiceAddress);
         writer.WriteOpaque(client.Address?.GetAddressBytes());
         created.Write(writer);
         writer.WriteInt32(client.Sessions.Count);
@@ -63,7 +64,7 @@ internal static class ClientRows
         if (input.ReadUInt32() != Version) input.Fail();
         var identity = new ClientIdentity(
             input.ReadOpaque().ToArray(), input.ReadUInt64(), Encoding.UTF8.GetString(input.ReadOpaque().Span));
-        var client = new Client(home, id, identity)
+        var client = new Client(home, id, identity with { IsAtServiceAddress = input.ReadBoolean() })
         {
             Address = input.ReadOpaque() is { Length: 4 or 16 } address ? new IPAddress(address.Span) : null,
             Created = CreateSession4Res.Read(ref input),
