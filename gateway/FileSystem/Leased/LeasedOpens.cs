@@ -185,7 +185,9 @@ internal sealed class LeasedOpens(LeasedStates states, OpenTable others)
         Table.Remove(ended);
         foreach (var state in Table.Of(kept.File.Number))
         {
-            if (state.Kind == StateKind.Locks && state.Open == ended.Number) state.Open = kept.Number;
+            if (state.Kind != StateKind.Locks || state.Open != ended.Number) continue;
+            state.Open = kept.Number;
+            if (rows is not null && !state.IsEnded) LeasedRows.Put(rows, state);
         }
 
         return kept;
