@@ -110,6 +110,32 @@ public sealed class RetryTests : Nfs4Fixture
     }
 
     [Test]
+    public void A_change_is_not_followed_by_a_delay_which_would_make_the_client_repeat_it()
+    {
+        var request = InRoot.MakeDirectory("a").GetAttr(Nfs4Attr.Size);
+        var committed = Store.Committed;
+        Store.Interfere = _ => Store.Committed > committed ? new StoreInterference(StoreOutcome.Unavailable) : null;
+
+        ExpectClosed(() => Client.Call(request));
+
+        Store.Interfere = null;
+        Expect(Ok, request);
+    }
+
+    [Test]
+    public void A_retry_trusts_the_row_of_its_slot_only_when_earlier_mutations_have_ended()
+    {
+        var request = InRoot.MakeDirectory("a");
+        Store.Interfere = call => call == StoreCall.Execute ? new StoreInterference(StoreOutcome.Unavailable, AfterEffect: true) : null;
+
+        ExpectClosed(() => Client.Call(request));
+        ExpectClosed(() => Client.Call(request), "the retry");
+
+        Store.Interfere = null;
+        Expect(Ok, request);
+    }
+
+    [Test]
     public async Task Another_request_under_the_number_of_a_change_is_a_false_retry([Values] bool restarts)
     {
         var head = Client.InSession(InRoot);

@@ -88,6 +88,16 @@ public sealed class VolumeTests : Nfs4Fixture
     }
 
     [Test]
+    public async Task A_connection_from_before_a_takeover_gets_no_slot()
+    {
+        await Server.CloseAsync(Tree);
+        Server.Open("files", Tree, Host.Handler.NewestPeer);
+
+        ExpectClosed(() => Client.Call(Empty));
+        Expect(Ok, Empty);
+    }
+
+    [Test]
     public async Task A_session_or_lock_is_not_called_unknown_while_its_volume_may_be_on_its_way()
     {
         var locks = Run(At("/second").OpenNew("file").Lock(Nfs4Stateid.Current)).Stateid;
