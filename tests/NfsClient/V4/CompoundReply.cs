@@ -20,7 +20,7 @@ public sealed class CompoundReply
     {
         [Op.Access] = (ref input) => (input.ReadUInt32(), input.ReadUInt32()),
         [Op.BindConnToSession] = (ref input) => BindConnection4.Read(ref input),
-        [Op.Close] = ReadStateid,
+        [Op.Close] = (ref input) => Nfs4Stateid.Read(ref input),
         [Op.Commit] = (ref input) => input.ReadUInt64(),
         [Op.Copy] = (ref input) => Copy4Res.Read(ref input),
         [Op.Create] = (ref input) => (Nfs4Change.Read(ref input), Nfs4Bitmap.Read(ref input)),
@@ -31,10 +31,10 @@ public sealed class CompoundReply
         [Op.GetXattr] = (ref input) => input.ReadOpaque().ToArray(),
         [Op.Link] = (ref input) => Nfs4Change.Read(ref input),
         [Op.ListXattrs] = (ref input) => (input.ReadUInt64(), ReadList(ref input, (ref name) => Encoding.UTF8.GetString(name.ReadOpaque().Span)), input.ReadBoolean()),
-        [Op.Lock] = ReadStateid,
-        [Op.LockU] = ReadStateid,
+        [Op.Lock] = (ref input) => Nfs4Stateid.Read(ref input),
+        [Op.LockU] = (ref input) => Nfs4Stateid.Read(ref input),
         [Op.Open] = (ref input) => Open4Res.Read(ref input),
-        [Op.OpenDowngrade] = ReadStateid,
+        [Op.OpenDowngrade] = (ref input) => Nfs4Stateid.Read(ref input),
         [Op.Read] = (ref input) => (input.ReadBoolean(), input.ReadOpaque()),
         [Op.ReadDir] = (ref input) => ReadListing(ref input),
         [Op.ReadLink] = (ref input) => Encoding.UTF8.GetString(input.ReadOpaque().Span),
@@ -113,8 +113,6 @@ public sealed class CompoundReply
         (_, Nfs4Status.Ok) => Bodies.GetValueOrDefault(operation)?.Invoke(ref input),
         _ => null,
     };
-
-    private static object ReadStateid(ref XdrInput input) => Nfs4Stateid.Read(ref input);
 
     private static (List<ListedEntry>, bool) ReadListing(ref XdrInput input)
     {
