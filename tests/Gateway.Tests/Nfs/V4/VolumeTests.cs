@@ -90,6 +90,7 @@ public sealed class VolumeTests : Nfs4Fixture
     [Test]
     public async Task A_connection_from_before_a_takeover_gets_no_slot()
     {
+        Run(Empty);
         await Server.CloseAsync(Tree);
         Server.Open("files", Tree, Host.Handler.NewestPeer);
 
