@@ -148,7 +148,7 @@ part_bulk() {
 
 # A turn takes six seconds, so each series has two points.
 has_sent_all() {
-  "$nasgate" backup sync --json --data "$data" --http-port "$http_port" | grep -qE '"unsentBytes": *0\b'
+  "$nasgate" backup sync --json --data "$data" --http-port "$http_port" | grep -E '"unsentBytes": *0\b' >/dev/null
 }
 
 part_clients() {
