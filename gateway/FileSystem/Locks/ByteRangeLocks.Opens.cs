@@ -11,7 +11,7 @@ public sealed partial class ByteRangeLocks
     internal void Wake(ulong inode)
     {
         if (_waiters.Count != 0) _ = WakeAsync(inode);
-        else _opens.Leased.Locks.NoteRelease(inode);
+        else _opens.Leased.NoteRelease(inode);
     }
 
     /// <summary>A lock of an open that conflicts with the request, expressed as a lock row.</summary>

@@ -34,7 +34,7 @@ public sealed partial class ByteRangeLocks
     /// <summary>Ok when the lock is free; otherwise LockConflict with one of the locks that conflict.</summary>
     public async ValueTask<LockResult> TestAsync(LockRequest request, CancellationToken cancellation = default)
     {
-        await _opens.Leased.Locks.YieldAsync(request);
+        await _opens.Leased.YieldAsync(request);
         await _opens.YieldAsync(request.Inode, CachingUse.Read, cancellation);
         var result = Test(request);
         var confirmed = await _store.ConfirmReadAsync(cancellation);
@@ -184,7 +184,7 @@ public sealed partial class ByteRangeLocks
         Inodes.BeginAsking(inode.Number);
         try
         {
-            await _opens.Leased.Locks.YieldAsync(mutation.Request);
+            await _opens.Leased.YieldAsync(mutation.Request);
             await _opens.YieldAsync(inode, CachingUse.Write, cancellation);
             return await _store.ExecuteAsync(mutation, cancellation);
         }
@@ -208,7 +208,7 @@ public sealed partial class ByteRangeLocks
     internal async Task WakeAsync(ulong inode)
     {
         _opens.WakeLocks(inode);
-        _opens.Leased.Locks.NoteRelease(inode);
+        _opens.Leased.NoteRelease(inode);
         if (!_waiters.TryBeginWaking(inode)) return;
 
         do

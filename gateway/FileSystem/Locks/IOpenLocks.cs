@@ -1,11 +1,9 @@
-using Gateway.FileSystem.Leased;
-
 namespace Gateway.FileSystem.Locks;
 
 /// <summary>The locks and share modes that opens hold in memory, which those in rows are checked against. Thread-safe.</summary>
 internal interface IOpenLocks
 {
-    LeasedStates Leased { get; }
+    ILeasedLocks Leased { get; }
 
     /// <summary>Completes when clients have given up the caching that conflicts with the use, and have sent their cached locks.</summary>
     ValueTask YieldAsync(InodeId inode, CachingUse use, CancellationToken cancellation);

@@ -1,4 +1,3 @@
-using Gateway.FileSystem.Leased;
 using Gateway.FileSystem.Locks;
 
 namespace Gateway.FileSystem.Opens;
@@ -12,7 +11,7 @@ public sealed partial class OpenTable : IOpenLocks
         lock (entry.Sync) return entry.Find(inode)?.Locks.Conflict(range, exclusive) is { } held ? (held.Range, held.Exclusive) : null;
     }
 
-    LeasedStates IOpenLocks.Leased => Leased;
+    ILeasedLocks IOpenLocks.Leased => Leased;
 
     bool IOpenLocks.DeniesReservation(InodeId inode, ShareAccess access, ShareAccess deny) =>
         Leased.Table.Conflicts(inode, access, deny) || HasConflictingOpen(inode, access, deny);

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Gateway.FileSystem.Changes;
-using Gateway.FileSystem.Leased;
 using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Opens.Leased;
 using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;

@@ -1,5 +1,5 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Leased;
+using Gateway.FileSystem.Opens.Leased;
 using Gateway.FileSystem.Trees;
 using Gateway.Nfs.V4.Sessions;
 

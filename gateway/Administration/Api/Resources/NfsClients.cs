@@ -1,6 +1,6 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Leased;
 using Gateway.FileSystem.Locks;
+using Gateway.FileSystem.Opens.Leased;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Network.Sockets;

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Leased;
+using Gateway.FileSystem.Opens.Leased;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs4;
 

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Leased;
+using Gateway.FileSystem.Opens.Leased;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.V4.Sessions;

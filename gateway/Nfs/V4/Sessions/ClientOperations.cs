@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Opens.Leased;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs4;
 using Gateway.Protocol.Wire;
@@ -62,7 +63,7 @@ internal sealed class ClientOperations(ClientTable clients, ClientLeases leases,
         : Nfs4Status.Ok;
 
     private bool HoldsFiles(Client client) => clients.HasState(client) && volumes.All.Any(volume => volume.Tree.Opens.Leased.Table.List(
-        null, state => state.Client == client.Id && (state.HasLocks || state.Kind == FileSystem.Leased.StateKind.Open)).Count > 0);
+        null, state => state.Client == client.Id && (state.HasLocks || state.Kind == StateKind.Open)).Count > 0);
 
     // The cases of RFC 8881 §18.35.4. Replaced is a confirmed client of another principal that has made room.
     private (Nfs4Status Status, Client? Client, Client? Replaced) Exchange(

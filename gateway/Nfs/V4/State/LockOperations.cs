@@ -1,6 +1,6 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Leased;
 using Gateway.FileSystem.Locks;
+using Gateway.FileSystem.Opens.Leased;
 using Gateway.Nfs.V4.Sessions;
 using Gateway.Protocol.Nfs4;
 using Gateway.Replication.Store;

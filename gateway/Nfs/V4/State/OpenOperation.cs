@@ -1,7 +1,7 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Audit;
-using Gateway.FileSystem.Leased;
 using Gateway.FileSystem.Locks;
+using Gateway.FileSystem.Opens.Leased;
 using Gateway.Nfs.Exports;
 using Gateway.Nfs.V4.Attributes;
 using Gateway.Nfs.V4.Files;

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Leased;
+using Gateway.FileSystem.Opens.Leased;
 using Gateway.Nfs.V4.Sessions;
 using Gateway.Protocol.Nfs4;
 using Gateway.Protocol.Wire;

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Leased;
 using Gateway.FileSystem.Locks;
+using Gateway.FileSystem.Opens.Leased;
 using Gateway.Protocol.Nfs4;
 
 namespace Gateway.Nfs.V4.State;

@@ -1,5 +1,5 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Leased;
+using Gateway.FileSystem.Opens.Leased;
 using static Gateway.NfsClient.V4.Compound;
 using static Gateway.Protocol.Nfs4.Nfs4Status;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Gateway.FileSystem.Leased;
+using Gateway.FileSystem.Opens.Leased;
 using Gateway.Nfs.V4.Sessions;
 using Gateway.Protocol.Nfs4;
 using static Gateway.NfsClient.V4.Compound;

@@ -1,8 +1,7 @@
 using Gateway.FileSystem.Locks;
-using Gateway.FileSystem.Opens;
 using Gateway.Replication.Store;
 
-namespace Gateway.FileSystem.Leased;
+namespace Gateway.FileSystem.Opens.Leased;
 
 /// <summary>
 /// The byte-range locks of NFSv4 clients. They are those of <see cref="ByteRangeLocks"/>, with a state for each owner that changes in the

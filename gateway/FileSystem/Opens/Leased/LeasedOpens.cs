@@ -1,8 +1,7 @@
 using Gateway.FileSystem.Locks;
-using Gateway.FileSystem.Opens;
 using Gateway.Replication.Store;
 
-namespace Gateway.FileSystem.Leased;
+namespace Gateway.FileSystem.Opens.Leased;
 
 /// <summary>The opens of NFSv4 clients. They count in the share modes of SMB and NLM, and keep a removed file. Thread-safe.</summary>
 /// <remarks>An open is reserved first and confirmed later, so that a truncation between the two can fail without a trace.</remarks>

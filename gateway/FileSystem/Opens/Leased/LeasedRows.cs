@@ -4,7 +4,7 @@ using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 
-namespace Gateway.FileSystem.Leased;
+namespace Gateway.FileSystem.Opens.Leased;
 
 /// <summary>The rows of <see cref="LeasedState"/>. Numbers in values are little-endian.</summary>
 /// <remarks>

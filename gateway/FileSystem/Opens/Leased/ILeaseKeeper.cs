@@ -1,4 +1,4 @@
-namespace Gateway.FileSystem.Leased;
+namespace Gateway.FileSystem.Opens.Leased;
 
 /// <summary>Knows the clients that have <see cref="LeasedState"/>, and when it has heard from them. Thread-safe.</summary>
 internal interface ILeaseKeeper

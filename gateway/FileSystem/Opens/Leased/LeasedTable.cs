@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Gateway.FileSystem.Locks;
 
-namespace Gateway.FileSystem.Leased;
+namespace Gateway.FileSystem.Opens.Leased;
 
 /// <summary>The <see cref="LeasedState"/> of one volume in memory, by number and by file.</summary>
 /// <remarks>

@@ -1,10 +1,9 @@
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Locks;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
-namespace Gateway.FileSystem.Leased;
+namespace Gateway.FileSystem.Opens.Leased;
 
 /// <summary>
 /// The opens, locks and waiting lock requests that NFSv4 clients have in one volume (ADR 67): saves them, and ends them. Thread-safe.
@@ -13,7 +12,7 @@ namespace Gateway.FileSystem.Leased;
 /// What excludes others is a row before its client hears of it, and is deleted before anybody profits. An open that denies nothing gets a
 /// row only after a second, so that opening and closing a file writes nothing.
 /// </remarks>
-internal sealed class LeasedStates
+internal sealed class LeasedStates : ILeasedLocks
 {
     private const int RowsPerMutation = 256;
 
@@ -114,6 +113,10 @@ internal sealed class LeasedStates
     /// <summary>Before an open of another protocol, whose reads and writes would fail at locks.</summary>
     public ValueTask YieldAsync(InodeId file, ShareAccess access, ShareAccess deny) =>
         Table.Count == 0 || access == ShareAccess.None && deny == ShareAccess.None ? default : RevokeInWayAsync(file, access, deny);
+
+    ValueTask ILeasedLocks.YieldAsync(LockRequest request) => Locks.YieldAsync(request);
+
+    void ILeasedLocks.NoteRelease(ulong file) => Locks.NoteRelease(file);
 
     /// <summary>Ends the waits that were given up, and what silent clients may no longer keep.</summary>
     public async Task SweepAsync()

@@ -1,6 +1,6 @@
 using Gateway.FileSystem.Locks;
 
-namespace Gateway.FileSystem.Leased;
+namespace Gateway.FileSystem.Opens.Leased;
 
 /// <summary>What one owner of an NFSv4 client has on one file. Guarded by the lock of its <see cref="LeasedTable"/>.</summary>
 internal sealed class LeasedState(StateKind kind, ulong number, ulong client, InodeId file, LockOwner owner)
