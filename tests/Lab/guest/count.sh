@@ -10,12 +10,13 @@ compare() {
   work compare
 }
 
-no_lock_lost() { ! dmesg | grep -iE 'NFS.*(lost [0-9]+ locks|reclaim failed)'; }
+# "lost N locks" proves nothing: Linux also counts the processes that only wait for one. A lock that is lost fails count.py.
+no_recovery_failed() { ! dmesg | grep -iE 'NFS.*(unhandled error|reclaim failed|state manager.* failed)'; }
 
 require mount mount_ports timeo=50
 LAB_CHECK_S=86400 check work work run
 mark ended
 await compare
-check locks no_lock_lost
+check locks no_recovery_failed
 check compare compare
 umount "$share"
