@@ -1,6 +1,4 @@
 using System.Buffers;
-using Gateway.FileSystem.Changes;
-using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem;
 
@@ -58,14 +56,6 @@ public abstract class RecordedReply
 
     /// <summary>True when a reply is too old to be used. Both times are nanoseconds of the volume's clock, which may go back.</summary>
     internal static bool IsExpired(long clock, long now) => Math.Abs(now - clock) > TimeToLive.Ticks * TimeSpan.NanosecondsPerTick;
-
-    /// <summary>Null unless the request was answered before. A protocol that has its own rows overrides this and the next two.</summary>
-    internal virtual ChangeResult? FindAnswer(MutationContext rows, ReplyTable table) =>
-        table.TryReplay(rows, this, out var answer) ? answer : null;
-
-    internal virtual void NoteRefusal(MutationContext rows, ReplyTable table, FileStatus status) => table.Refuse(rows, this, status);
-
-    internal virtual void Record(MutationContext rows, ReplyTable table, ChangeResult result) => table.Record(rows, this, result);
 
     /// <summary>Drops the reply, because it is unknown whether the mutation is durable.</summary>
     internal void Forget() => Keep(default, replayed: false);

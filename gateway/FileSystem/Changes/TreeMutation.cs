@@ -61,7 +61,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
     public sealed override void Execute(MutationContext context)
     {
-        if (reply is not null && reply.FindAnswer(context, volume.Replies) is { } answer)
+        if (reply is not (null or ISelfRecording) && volume.Replies.TryReplay(context, reply, out var answer))
         {
             Result = answer;
             return;
@@ -69,10 +69,15 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
         Result = context.IsFull && !Frees ? new ChangeResult { Status = FileStatus.NoSpace } : Change(context);
         if (Subject is { } subject) AuditEvent = volume.Audit.Describe(context, subject, caller, Result.Status);
-        if (reply is null) return;
-
-        if (Result.Status != FileStatus.Ok) reply.NoteRefusal(context, volume.Replies, Result.Status);
-        else if (Records) reply.Record(context, volume.Replies, Result);
+        if (reply is ISelfRecording own)
+        {
+            if (Result.Status == FileStatus.Ok && Records) own.Record(context, Result);
+        }
+        else if (reply is not null)
+        {
+            if (Result.Status != FileStatus.Ok) volume.Replies.Refuse(context, reply, Result.Status);
+            else if (Records) volume.Replies.Record(context, reply, Result);
+        }
     }
 
     /// <summary>

@@ -11,7 +11,7 @@ namespace Gateway.Nfs.V4.Sessions;
 /// The result of an operation that must take effect exactly once. The mutation that makes the change stores it in the row of the slot.
 /// </summary>
 /// <remarks>It copies what it needs of the compound. SEQUENCE has looked for the row, so the sequencer need not.</remarks>
-internal sealed class SlotReply : RecordedReply
+internal sealed class SlotReply : RecordedReply, ISelfRecording
 {
     private readonly Sequence4Args _request;
     private readonly SlotRow _before;
@@ -70,13 +70,7 @@ internal sealed class SlotReply : RecordedReply
         return Nfs4Status.Ok;
     }
 
-    internal override ChangeResult? FindAnswer(MutationContext rows, ReplyTable table) => null;
-
-    internal override void NoteRefusal(MutationContext rows, ReplyTable table, FileStatus status)
-    {
-    }
-
-    internal override void Record(MutationContext rows, ReplyTable table, ChangeResult result) => _changed!(this, rows, result);
+    public void Record(MutationContext rows, ChangeResult result) => _changed!(this, rows, result);
 
     protected internal override void Encode(ChangeResult result, IBufferWriter<byte> destination) =>
         destination.Write(_stored!.Results.Span);
