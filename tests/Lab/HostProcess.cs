@@ -51,6 +51,9 @@ internal sealed class HostProcess : IDisposable
         }
     }
 
+    /// <summary><see cref="Lines"/> as one text.</summary>
+    public string Output => string.Join('\n', Lines);
+
     public string StandardOutput
     {
         get

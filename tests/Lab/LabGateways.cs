@@ -95,10 +95,9 @@ internal sealed class LabGateways : IDisposable
         if (this[gateway].HasExited) return null;
 
         // A process that hangs accepts connections and answers nothing.
-        using var status = Nasgate.Start("status", "--json", "--http-port", HttpPortOf(gateway));
-        if (await status.EndAsync(Nasgate.CommandMax) != 0) return null;
+        if (await Nasgate.TryAskAsync("status", "--http-port", HttpPortOf(gateway)) is not { } status) return null;
 
-        var found = status.ReadJson().GetProperty("volumes").EnumerateArray()
+        var found = status.GetProperty("volumes").EnumerateArray()
             .Where(one => one.GetProperty("name").GetString() == volume).ToList();
         return found.Count == 0 ? null : found[0];
     }

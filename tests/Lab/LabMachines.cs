@@ -141,7 +141,7 @@ internal sealed class LabMachines : IDisposable
     public async Task<(int Code, string Output)> TryAsync(int machine, params string[] arguments)
     {
         using var process = Start(machine, arguments);
-        return (await process.EndAsync(StepMax) ?? -1, string.Join('\n', process.Lines));
+        return (await process.EndAsync(StepMax) ?? -1, process.Output);
     }
 
     /// <summary>Runs a command that must succeed.</summary>
@@ -165,7 +165,7 @@ internal sealed class LabMachines : IDisposable
     public async Task<(JsonElement? Answer, string Output)> TryAskAsync(int machine, params string[] arguments)
     {
         using var process = Start(machine, [.. arguments, "--json"]);
-        return (await process.EndAsync(StepMax) == 0 ? process.ReadJson() : null, string.Join('\n', process.Lines));
+        return (await process.EndAsync(StepMax) == 0 ? process.ReadJson() : null, process.Output);
     }
 
     public async Task<JsonElement> AskAsync(int machine, params string[] arguments)

@@ -60,7 +60,7 @@ internal sealed class Nasgate(LabNetwork network, LabDirectory directory)
     public async Task<(int Code, string Output)> RunAsync(params string[] arguments)
     {
         using var process = Start(arguments);
-        return (await process.EndAsync(CommandMax) ?? -1, string.Join('\n', process.Lines));
+        return (await process.EndAsync(CommandMax) ?? -1, process.Output);
     }
 
     /// <summary>Runs a command with <c>--json</c>, which must succeed.</summary>
@@ -69,6 +69,13 @@ internal sealed class Nasgate(LabNetwork network, LabDirectory directory)
         using var process = Start([.. arguments, "--json"]);
         Assert.That(await process.EndAsync(CommandMax), Is.Zero, () => process.Tail);
         return process.ReadJson();
+    }
+
+    /// <summary>Runs a command with <c>--json</c>. The answer is null if it fails or does not end.</summary>
+    public async Task<JsonElement?> TryAskAsync(params string[] arguments)
+    {
+        using var process = Start([.. arguments, "--json"]);
+        return await process.EndAsync(CommandMax) == 0 ? process.ReadJson() : null;
     }
 
     /// <summary>Runs a command that must succeed, and returns its output.</summary>
@@ -95,7 +102,7 @@ internal sealed class Nasgate(LabNetwork network, LabDirectory directory)
         using var shell = new HostProcess(
             [.. network.Prefix, "env", "LC_ALL=C.UTF-8", "bash", "-ec", $"nasgate() {{ \"$0\" \"$@\"; }}\n{script}", LabRun.Program], _environment, directory.Root);
         Assert.That(await shell.EndAsync(TimeSpan.FromMinutes(4)), Is.Zero, $"{script}\n{shell.Tail}");
-        return string.Join('\n', shell.Lines);
+        return shell.Output;
     }
 
     public Task<JsonElement> StatusAsync() => AskAsync("status");

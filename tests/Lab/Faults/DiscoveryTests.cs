@@ -197,7 +197,7 @@ public sealed class DiscoveryTests : IDisposable
         Assert.That(last, constraint, () => $"{Tails}\n{LogOfGateway()}");
     }
 
-    private Task LogsAsync(HostProcess process, string text) => BecomesAsync(() => string.Join('\n', process.Lines), Does.Contain(text));
+    private Task LogsAsync(HostProcess process, string text) => BecomesAsync(() => process.Output, Does.Contain(text));
 
     private string LogOfGateway() => Shell(1, $"grep -h Announcer '{_directory.Root}'/gw*/logs/*").Output;
 

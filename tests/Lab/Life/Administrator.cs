@@ -39,7 +39,7 @@ internal sealed class Administrator(Site site, int seed)
     {
         using var process = site.Lab.Start(machine.Number, arguments);
         await RequireSuccessAsync(process, machine, arguments);
-        return string.Join('\n', process.Lines);
+        return process.Output;
     }
 
     /// <summary>Repeats a command until it succeeds and its JSON is as wanted.</summary>

@@ -185,7 +185,7 @@ internal sealed class ScenarioCluster : IDisposable
     {
         using var process = Run(host, null, arguments);
         var code = await process.EndAsync(StartMax);
-        return (code, string.Join('\n', process.Lines));
+        return (code, process.Output);
     }
 
     public void Dispose()
