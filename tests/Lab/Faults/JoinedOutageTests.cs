@@ -23,6 +23,22 @@ public sealed class JoinedOutageTests : JoinedClusterFixture
     }
 
     [Test]
+    public async Task A_standby_forwards_the_first_request_to_an_owner_that_lost_power()
+    {
+        await Machines.CreateAsync();
+        await MoveAndUploadAsync("before");
+        Machines.PowerOff(2);
+        await Machines.UpAsync(2);
+        await MoveAndUploadAsync("after");
+
+        async Task MoveAndUploadAsync(string file)
+        {
+            await Machines.AwaitAsync(2, ["volume", "move", "files", "--to", "m2"], _ => true);
+            await Machines.ShellAsync(1, $"seq 30000 | nasgate file put /{file}");
+        }
+    }
+
+    [Test]
     public async Task Maintenance_with_a_small_witness_keeps_the_history()
     {
         var witness = Machines.Directory.MountSmall(LabMachines.NameOf(3), 600);

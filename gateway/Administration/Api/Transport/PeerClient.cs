@@ -8,7 +8,12 @@ namespace Gateway.Administration.Api.Transport;
 /// <summary>Sends a request to one other gateway. Any thread.</summary>
 internal sealed class PeerClient(GatewayParts gateway) : IDisposable
 {
-    private readonly Lazy<HttpClient> _client = new(() => ClusterKey.Connect(gateway.Secret));
+    // A machine that loses power closes no connection. Its connections must leave the pool before it is back: a request that is
+    // sent on one is reset, and cannot be repeated, because its body is not buffered.
+    private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(1);
+
+    private readonly Lazy<HttpClient> _client = new(() =>
+        ClusterKey.Connect(ClusterKey.FingerprintOf(gateway.Secret), handler => handler.PooledConnectionIdleTimeout = IdleMax));
 
     /// <summary>Null if the gateway does not answer in time, or refuses.</summary>
     public Task<T?> TryAskAsync<T>(ApiCall call, KnownGateway other, string target, TimeSpan patience)
