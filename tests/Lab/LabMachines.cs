@@ -183,6 +183,9 @@ internal sealed class LabMachines : IDisposable
         Assert.That(held, Is.True, () => $"{string.Join(' ', arguments)}: {last.Output}\n{Tails}");
     }
 
+    /// <summary>Moves a volume to a machine, as soon as that machine can take it.</summary>
+    public Task MoveAsync(string volume, int to) => AwaitAsync(to, ["volume", "move", volume, "--to", NameOf(to)], _ => true);
+
     /// <summary>Waits until the cluster consists of these machines, and would survive the loss of any one.</summary>
     /// <param name="machines">The first is asked, and so must not be a witness.</param>
     public Task SettleAsync(params int[] machines) => AwaitAsync(machines[0], ["machine", "list"], list =>

@@ -57,7 +57,7 @@ public sealed class FailingDiskTests
         await _machines.SettleAsync(1, 2, 3);
         await _machines.AwaitAsync(owner, ["status"], status => status.GetProperty("volumes")[0].GetProperty("role").GetString() == "standby");
         await _machines.AwaitAsync(second, ["alert", "list"], alerts => !alerts.GetRawText().Contains("DiskFails", StringComparison.Ordinal));
-        await MoveAsync(owner);
+        await _machines.MoveAsync("files", owner);
         await WriteAsync();
 
         // Without a client, only the probe can notice. The move has begun by then, and hangs too.
@@ -67,7 +67,7 @@ public sealed class FailingDiskTests
             await WriteAsync();
         });
         await _machines.SettleAsync(1, 2, 3);
-        await MoveAsync(owner);
+        await _machines.MoveAsync("files", owner);
         await WriteAsync();
         AssertNothingIsLost();
         await _machines.RunAsync(owner, "verify");
@@ -115,11 +115,6 @@ public sealed class FailingDiskTests
 
     private Task AwaitAlertAsync(int machine, string text) => _machines.AwaitAsync(
         machine, ["alert", "list"], (JsonElement alerts) => alerts.GetRawText().Contains(text, StringComparison.Ordinal));
-
-    private async Task MoveAsync(int machine) => Assert.That(
-        await Poll.UntilAsync(
-            async () => (await _machines.TryAsync(machine, "volume", "move", "files", "--to", LabMachines.NameOf(machine))).Code == 0, LabMachines.StepMax),
-        Is.True, () => _machines.Tails);
 
     private NfsShare Mount(TimeSpan replyMax) => _machines.Network.Enter(() => NfsShare.Mount(
         new IPEndPoint(IPAddress.Parse(LabMachines.ServiceAddress), Nasgate.NfsPort), Nasgate.NfsPort, "/files", _calls += 0x1000, replyMax: replyMax));

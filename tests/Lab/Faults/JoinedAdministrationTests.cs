@@ -14,8 +14,8 @@ public sealed class JoinedAdministrationTests : JoinedClusterFixture
         await Machines.UpAsync(1, "--listen", "0.0.0.0");
         await Machines.GrowAsync();
         await Machines.RunAsync(1, "volume", "add", "more");
-        await Machines.AwaitAsync(1, ["volume", "move", "files", "--to", "m1"], _ => true);
-        await Machines.AwaitAsync(1, ["volume", "move", "more", "--to", "m2"], _ => true);
+        await Machines.MoveAsync("files", 1);
+        await Machines.MoveAsync("more", 2);
         await Machines.ShellAsync(1, "for volume in files more; do head -c 8M /dev/urandom | nasgate file put /one --volume $volume; done");
         await Machines.AwaitAsync(3, ["verify"], verified => verified.GetProperty("clean").GetBoolean());
         Assert.That((await Machines.AskAsync(3, "verify")).GetProperty("bytesRead").GetInt64(), Is.AtLeast(2 * 3 * (8 << 20)));

@@ -33,7 +33,7 @@ public sealed class JoinedOutageTests : JoinedClusterFixture
 
         async Task MoveAndUploadAsync(string file)
         {
-            await Machines.AwaitAsync(2, ["volume", "move", "files", "--to", "m2"], _ => true);
+            await Machines.MoveAsync("files", 2);
             await Machines.ShellAsync(1, $"seq 30000 | nasgate file put /{file}");
         }
     }

@@ -62,8 +62,8 @@ public sealed class Nfs4FailoverTests : JoinedClusterFixture
         await Machines.RunAsync(1, "setting", "set", "balance", "off");
         await Machines.RunAsync(1, "volume", "add", "more");
         await Machines.RunAsync(1, "address", "add", More, "--volume", "more");
-        await MoveAsync("files", 1);
-        await MoveAsync("more", 1);
+        await Machines.MoveAsync("files", 1);
+        await Machines.MoveAsync("more", 1);
         using var guest = await Machines.BootClientAsync("addresses.sh", variables: new Dictionary<string, string>
         {
             [LabRun.NfsVersionVariable] = "4.2",
@@ -72,15 +72,13 @@ public sealed class Nfs4FailoverTests : JoinedClusterFixture
         });
         await guest.MarkedAsync("locked", LabMachines.StepMax);
 
-        await MoveAsync("more", 2);
-        await MoveAsync("files", 3);
+        await Machines.MoveAsync("more", 2);
+        await Machines.MoveAsync("files", 3);
         guest.Go("moved");
         var report = await guest.ReportAsync(LabMachines.StepMax);
         report.AssertPassed("mount");
         report.AssertPassed("write");
     }
-
-    private Task MoveAsync(string volume, int to) => Machines.AwaitAsync(to, ["volume", "move", volume, "--to", LabMachines.NameOf(to)], _ => true);
 
     private async Task FailOverAsync(Failover kind, int number)
     {
@@ -111,7 +109,7 @@ public sealed class Nfs4FailoverTests : JoinedClusterFixture
                 Assert.That(await Machines[owner].EndAsync(LabMachines.StepMax), Is.Zero, () => Machines.Tails);
                 break;
             case Failover.Move:
-                await MoveAsync("files", (owner % All.Length) + 1);
+                await Machines.MoveAsync("files", (owner % All.Length) + 1);
                 return () => Task.CompletedTask;
             case Failover.Freeze:
                 Machines[owner].Signal(Signals.Stop);

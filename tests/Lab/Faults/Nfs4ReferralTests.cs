@@ -14,14 +14,14 @@ public sealed class Nfs4ReferralTests : JoinedClusterFixture
         await Machines.RunAsync(1, "setting", "set", "balance", "off");
         await Machines.RunAsync(1, "volume", "add", "more");
         await Machines.RunAsync(1, "address", "add", More, "--volume", "more");
-        await MoveAsync("files", 1);
-        await MoveAsync("more", 1);
+        await Machines.MoveAsync("files", 1);
+        await Machines.MoveAsync("more", 1);
         using var capture = await LabCapture.StartAsync(Machines.Network, Machines.Directory);
         using var guest = await Machines.BootClientAsync(
             "referrals.sh", variables: new Dictionary<string, string> { [LabRun.NfsVersionVariable] = "4.2", ["LAB_MORE"] = More });
         await guest.MarkedAsync("locked", LabMachines.StepMax);
 
-        await MoveAsync("more", 2);
+        await Machines.MoveAsync("more", 2);
         guest.Go("moved");
 
         var report = await guest.ReportAsync(LabMachines.StepMax);
@@ -29,6 +29,4 @@ public sealed class Nfs4ReferralTests : JoinedClusterFixture
         report.AssertPassed("write");
         Assert.That(await capture.FindFaultsAsync(), Is.Empty);
     }
-
-    private Task MoveAsync(string volume, int to) => Machines.AwaitAsync(to, ["volume", "move", volume, "--to", LabMachines.NameOf(to)], _ => true);
 }

@@ -125,14 +125,8 @@ public sealed class ToleranceTests
     private static Task SaysAsync(LabMachines machines, int machine, string start, string end = "") => machines.AwaitAsync(machine, ["machine", "list"], list =>
         list.GetProperty("tolerates").GetInt32() == 0 && SummaryOf(list).StartsWith(start, StringComparison.Ordinal) && SummaryOf(list).EndsWith(end, StringComparison.Ordinal));
 
-    // Not parsed: the command names silent gateways on its standard error, which may arrive in the middle of the JSON.
-    private static async Task AwaitAlertsAsync(LabMachines machines, int machine, params string[] ids)
-    {
-        var last = "";
-        var areRaised = await Poll.UntilAsync(
-            async () => (last = (await machines.TryAsync(machine, "alert", "list", "--json")).Output) is var list && ids.All(list.Contains), LabMachines.StepMax);
-        Assert.That(areRaised, Is.True, () => $"{last}\n{machines.Tails}");
-    }
+    private static Task AwaitAlertsAsync(LabMachines machines, int machine, params string[] ids) =>
+        machines.AwaitAsync(machine, ["alert", "list"], alerts => ids.All(alerts.GetRawText().Contains));
 
     // Counters and times move on between the calls.
     private static async Task RequireSameStatusAsync(LabMachines machines)
