@@ -60,7 +60,8 @@ list_due() {
 }
 
 run_part() {
-  local failed_before=$failed words
+  local failed_before=$failed words twice=$((2 * part_seconds[$1]))
+  local suite_seconds_max=$((twice > suite_seconds_max ? twice : suite_seconds_max))
   read -ra words <<<"${part_command[$1]}"
   rm -f "$passes/$1"
   "${words[@]}" || [ "$failed" != "$failed_before" ] || fail "$1" "it ended with an error"
