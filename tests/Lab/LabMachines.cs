@@ -183,6 +183,15 @@ internal sealed class LabMachines : IDisposable
         Assert.That(held, Is.True, () => $"{string.Join(' ', arguments)}: {last.Output}\n{Tails}");
     }
 
+    /// <summary>Waits until the JSON of <c>alert list</c> contains one of these texts.</summary>
+    public Task AwaitAlertAsync(int machine, params string[] anyOf) => AwaitAlertsAsync(machine, alerts => anyOf.Any(alerts.Contains));
+
+    /// <summary>Waits until the JSON of <c>alert list</c> no longer contains this text.</summary>
+    public Task AwaitNoAlertAsync(int machine, string text) => AwaitAlertsAsync(machine, alerts => !alerts.Contains(text, StringComparison.Ordinal));
+
+    /// <summary>Waits until the JSON of <c>alert list</c>, as text, is as wanted.</summary>
+    public Task AwaitAlertsAsync(int machine, Func<string, bool> holds) => AwaitAsync(machine, ["alert", "list"], alerts => holds(alerts.GetRawText()));
+
     /// <summary>Moves a volume to a machine, as soon as that machine can take it.</summary>
     public Task MoveAsync(string volume, int to) => AwaitAsync(to, ["volume", "move", volume, "--to", NameOf(to)], _ => true);
 

@@ -17,7 +17,7 @@ public sealed class CopiedMachineTests : JoinedClusterFixture
 
         Assert.That(HostCommand.Run("ip", [.. Machines.PrefixOf(Copy).Skip(1), "ss", "-Htuna"]), Is.Empty);
         Assert.That((await Machines.TryAsync(Copy, "check")).Output, Does.Contain("is a copy"));
-        await AwaitAlertAsync(1, "A copy of machine m2 is running");
+        await Machines.AwaitAlertAsync(1, "A copy of machine m2 is running");
         await PutAsync(1, "beside");
         Assert.That(await Machines.OwnerAsync(), Is.EqualTo(2));
 
@@ -53,7 +53,7 @@ public sealed class CopiedMachineTests : JoinedClusterFixture
         foreach (var machine in (int[])[1, 2, 3]) Machines.PowerOff(machine);
         Machines.Reunite(3);
         foreach (var machine in (int[])[1, 2, 3]) Machines.PowerOn(machine);
-        await AwaitAlertAsync(1, "another history", "two histories");
+        await Machines.AwaitAlertAsync(1, "another history", "two histories");
         foreach (var machine in (int[])[1, 2, 3]) Machines.PowerOff(machine);
 
         foreach (var (machine, file) in new[] { (1, "left"), (2, "left"), (3, "right") })
@@ -108,7 +108,4 @@ public sealed class CopiedMachineTests : JoinedClusterFixture
 
     private Task CompareFilesAsync(int machine, params string[] files) =>
         Machines.ShellAsync(machine, $"for f in {string.Join(' ', files)}; do nasgate file get /$f | cmp - <({ContentOf("$f")}); done");
-
-    private Task AwaitAlertAsync(int machine, params string[] anyOf) => Machines.AwaitAsync(
-        machine, ["alert", "list"], alerts => anyOf.Any(text => alerts.GetRawText().Contains(text, StringComparison.Ordinal)));
 }

@@ -22,7 +22,7 @@ public sealed class DomainClusterTests : DomainFixture
         var standby = 1 + 2 + 3 - lost - await Machines.OwnerAsync();
         await AwaitListsAsync(ann);
         await RefusesAsync("status", "name server", machine: standby);
-        await AwaitAlertAsync(standby, "DomainUnreachable");
+        await Machines.AwaitAlertAsync(standby, "DomainUnreachable");
         await Machines.RunAsync(standby, "domain", "block", "ann");
         await AwaitListsAsync(ann, wanted: false);
         await RefusesAsync("rotate", "name server", machine: standby);

@@ -42,7 +42,4 @@ public abstract class DomainFixture
     /// <summary>Runs a command under <c>domain</c> that must fail with these words.</summary>
     protected Task RefusesAsync(string command, string words, string input = LabDomain.Password, int machine = 1) => Machines.ShellAsync(
         machine, $"if said=$(echo {input} | nasgate domain {command} 2>&1); then exit 1; fi; echo \"$said\"; [[ $said == *'{words}'* ]]");
-
-    protected Task AwaitAlertAsync(int machine, string rule, bool wanted = true) =>
-        Machines.AwaitAsync(machine, ["alert", "list"], alerts => $"{alerts}".Contains(rule, StringComparison.Ordinal) == wanted);
 }

@@ -31,10 +31,10 @@ public sealed class DomainJoinTests : DomainFixture
 
         var keytab = Domain.ExportKeytab();
         await RefusesAsync("status", "join corp.test --replace");
-        await AwaitAlertAsync(1, "TicketsRefused");
+        await Machines.AwaitAlertAsync(1, "TicketsRefused");
         Assert.That((await Machines.AskAsync(1, "domain", "keytab", "import", keytab)).GetProperty("sid").GetString(), Is.EqualTo(LabDomain.Sid));
         Assert.That(Lists(Domain.Kinit("bob")));
-        await AwaitAlertAsync(1, "TicketsRefused", wanted: false);
+        await Machines.AwaitNoAlertAsync(1, "TicketsRefused");
 
         await RecoverAsync();
         Assert.That(HostCommand.Try("grep", "-rlF", LabDomain.Password, Machines.DataOf(1)).Output, Is.Empty);

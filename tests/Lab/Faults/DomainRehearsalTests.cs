@@ -25,7 +25,7 @@ public sealed class DomainRehearsalTests : DomainFixture
         Machines.Environments[2] = Machines.Environments[1];
         await Machines.RunAsync(2, "backup", "restore", backup, "--key-file", key);
         await Machines.UpAsync(2, "--listen", "0.0.0.0");
-        await AwaitAlertAsync(2, "rehearsal");
+        await Machines.AwaitAlertAsync(2, "rehearsal");
         var rehearsal = LabMachines.AddressOf(2);
         Assert.That((Lists(null, address: rehearsal), Lists(Domain.Kinit("ann"), address: rehearsal)), Is.EqualTo((true, false)));
         Assert.That(await Machines.RunAsync(2, "domain", "status"), Does.Contain("rehearsal").And.Contain("backup resume"));

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Text.Json;
 using Gateway.NfsClient;
 using Gateway.Protocol.Nfs3;
 
@@ -47,7 +46,7 @@ public sealed class FailingDiskTests
             // Changes go on in the write buffers until the probe of the disk has noticed.
             var next = owner;
             Assert.That(await Poll.UntilAsync(async () => (next = await _machines.OwnerAsync()) != owner, LabMachines.StepMax), Is.True, () => _machines.Tails);
-            await AwaitAlertAsync(second, $"{_machines.DataOf(owner)} hangs");
+            await _machines.AwaitAlertAsync(second, $"{_machines.DataOf(owner)} hangs");
             await _machines.RunAsync(second, "volume", "move", "files", "--to", LabMachines.NameOf(next == second ? third : second));
             await WriteAsync();
             Assert.That(await _machines.RunAsync(owner, "disk", "list"), Does.Contain("failed: it hangs"));
@@ -56,7 +55,7 @@ public sealed class FailingDiskTests
 
         await _machines.SettleAsync(1, 2, 3);
         await _machines.AwaitAsync(owner, ["status"], status => status.GetProperty("volumes")[0].GetProperty("role").GetString() == "standby");
-        await _machines.AwaitAsync(second, ["alert", "list"], alerts => !alerts.GetRawText().Contains("DiskFails", StringComparison.Ordinal));
+        await _machines.AwaitNoAlertAsync(second, "DiskFails");
         await _machines.MoveAsync("files", owner);
         await WriteAsync();
 
@@ -91,7 +90,7 @@ public sealed class FailingDiskTests
         }
 
         // By now its own etcd is gone, and it has had to connect to another without the file of its certificate.
-        await AwaitAlertAsync((owner % 3) + 1, $"{_machines.DataOf(owner)} cannot be written: Input/output error");
+        await _machines.AwaitAlertAsync((owner % 3) + 1, $"{_machines.DataOf(owner)} cannot be written: Input/output error");
         AssertNothingIsLost();
         var errors = _machines[owner].Lines.Select(line => line.Split(' ', 2)).Where(line => line is [_, ['E', 'R', 'R', ..] or ['F', 'T', 'L', ..]]);
         Assert.That(errors.CountBy(line => line[1]).Where(error => error.Value > 2), Is.Empty);
@@ -112,9 +111,6 @@ public sealed class FailingDiskTests
             HostCommand.Run("fsfreeze", "-u", _machines.DataOf(machine));
         }
     }
-
-    private Task AwaitAlertAsync(int machine, string text) => _machines.AwaitAsync(
-        machine, ["alert", "list"], (JsonElement alerts) => alerts.GetRawText().Contains(text, StringComparison.Ordinal));
 
     private NfsShare Mount(TimeSpan replyMax) => _machines.Network.Enter(() => NfsShare.Mount(
         new IPEndPoint(IPAddress.Parse(LabMachines.ServiceAddress), Nasgate.NfsPort), Nasgate.NfsPort, "/files", _calls += 0x1000, replyMax: replyMax));

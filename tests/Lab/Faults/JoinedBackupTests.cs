@@ -16,7 +16,8 @@ public sealed class JoinedBackupTests
         await machines.UpAsync(1, "--listen", "0.0.0.0");
         await machines.GrowAsync();
         await machines.RunAsync(1, "volume", "add", "more");
-        foreach (var (volume, owner) in Volumes.Zip(["m1", "m2"])) await MoveAsync(machines, volume, owner);
+        foreach (var (volume, owner) in Volumes.Zip([1, 2])) await machines.MoveAsync(volume, owner);
+        await machines.AwaitAsync(3, ["machine", "list"], list => ServedBy(list).SequenceEqual(["m1 files", "m2 more"]));
 
         // The files come after the first point, so only the second sync brings them into the backup in time.
         await machines.ShellAsync(3, $"""
@@ -51,15 +52,4 @@ public sealed class JoinedBackupTests
     private static void AssertComplete(JsonElement backup, DateTimeOffset at) => Assert.That(
         backup.GetProperty("volumes").EnumerateArray().Where(one => one.GetProperty("completeAt").GetDateTimeOffset() >= at).Select(NameOf),
         Is.EquivalentTo(Volumes), $"{backup}");
-
-    // A move is refused until the standby is ready.
-    private static async Task MoveAsync(LabMachines machines, string volume, string owner) => Assert.That(
-        await Poll.UntilAsync(
-            async () =>
-            {
-                await machines.TryAsync(3, "volume", "move", volume, "--to", owner);
-                return ServedBy(await machines.AskAsync(3, "machine", "list")).Contains($"{owner} {volume}");
-            },
-            LabMachines.StepMax),
-        () => machines.Tails);
 }

@@ -17,7 +17,7 @@ public sealed class LostContentTests : SpreadMachinesFixture
 
         Assert.That(await machines.RunAsync(3, "recover", "--from", "m3", "--yes"), Does.Contain("reading it will fail"));
         await machines.UpAsync(3);
-        await AwaitAlertAsync(isRaised: true);
+        await machines.AwaitAlertAsync(3, "ContentUnreadable");
         var check = await machines.TryAsync(3, "check");
         Assert.That((check.Code, check.Output.Contains("Some files of volume files cannot be read", StringComparison.Ordinal)), Is.EqualTo((1, true)), check.Output);
         Assert.That((await machines.TryAsync(3, "verify")).Output, Does.Contain("/files/large").And.Contain("is lost"));
@@ -30,11 +30,8 @@ public sealed class LostContentTests : SpreadMachinesFixture
             {Content} | cmp - {machines.Directory["out"]}/large
             """);
         await machines.UpAsync(3);
-        await AwaitAlertAsync(isRaised: true);
+        await machines.AwaitAlertAsync(3, "ContentUnreadable");
         await machines.ShellAsync(3, "nasgate history off; nasgate file remove /large");
-        await AwaitAlertAsync(isRaised: false);
-
-        Task AwaitAlertAsync(bool isRaised) =>
-            machines.AwaitAsync(3, ["alert", "list"], alerts => alerts.GetRawText().Contains("ContentUnreadable", StringComparison.Ordinal) == isRaised);
+        await machines.AwaitNoAlertAsync(3, "ContentUnreadable");
     }
 }

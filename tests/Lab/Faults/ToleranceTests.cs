@@ -126,7 +126,7 @@ public sealed class ToleranceTests
         list.GetProperty("tolerates").GetInt32() == 0 && SummaryOf(list).StartsWith(start, StringComparison.Ordinal) && SummaryOf(list).EndsWith(end, StringComparison.Ordinal));
 
     private static Task AwaitAlertsAsync(LabMachines machines, int machine, params string[] ids) =>
-        machines.AwaitAsync(machine, ["alert", "list"], alerts => ids.All(alerts.GetRawText().Contains));
+        machines.AwaitAlertsAsync(machine, alerts => ids.All(alerts.Contains));
 
     // Counters and times move on between the calls.
     private static async Task RequireSameStatusAsync(LabMachines machines)
