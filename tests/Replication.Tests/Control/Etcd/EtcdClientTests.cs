@@ -6,9 +6,11 @@ using Gateway.Replication.Control.Etcd;
 using Gateway.Replication.Control.Etcd.Api;
 using Gateway.Replication.Tests.Owner;
 using Gateway.Replication.Tests.Store;
+using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Replication.Tests.Control.Etcd;
@@ -162,6 +164,42 @@ public sealed class EtcdClientTests
         _first.Methods["Txn"] = FakeEtcd.AbortAsync;
         Assert.That(() => AskAsync(client, repeatable: false), Throws.TypeOf<ControlPlaneException>().With.Message.Contains("may or may"));
         Assert.That(_second.Calls, Is.Empty);
+    }
+
+    // A machine that has lost power and is back resets its old connections only when something arrives on them.
+    [Test]
+    public async Task With_hedging_a_connection_from_before_a_power_cut_fails_no_change([Values(1, 2)] int members)
+    {
+        Uri[] addresses = [_first.Address, _second.Address];
+        var options = PatientOptions.For(addresses[..members]) with { HedgeDelay = EtcdOptions.UsualHedgeDelay, CallTimeout = TimeSpan.FromMinutes(1) };
+        using var client = new EtcdClient(options, TimeProvider.System, NullLogger.Instance);
+        var changedOn = new ConcurrentBag<string>();
+        string[] forgotten = [];
+        foreach (var member in (FakeEtcd[])[_first, _second])
+        {
+            member.Methods["Range"] = call => AnswerAsync(call, new RangeResponse());
+            member.Methods["Txn"] = call => AnswerAsync(call, Answer);
+        }
+
+        for (var cut = 0; cut < 3; cut++)
+        {
+            Assert.That(await AskAsync(client, repeatable: false), Is.EqualTo(Answer));
+            forgotten = [.. changedOn];
+        }
+
+        Assert.That(changedOn, Has.Count.EqualTo(3));
+
+        Task AnswerAsync(HttpContext call, IMessage answer)
+        {
+            if (forgotten.Contains(call.Connection.Id))
+            {
+                call.Features.GetRequiredFeature<IConnectionLifetimeFeature>().Abort();
+                return Task.CompletedTask;
+            }
+
+            if (answer is TxnResponse) changedOn.Add(call.Connection.Id);
+            return FakeEtcd.SayAsync(call, answer);
+        }
     }
 
     [Test]
