@@ -1,13 +1,18 @@
 using Gateway.Cli;
+using Gateway.Cli.Calls;
 
 namespace Gateway;
 
 internal static class Program
 {
-    private static Task<int> Main(string[] arguments)
+    private static async Task<int> Main(string[] arguments)
     {
         EnsureHome();
-        return CommandLine.RunAsync(arguments, Environment.GetEnvironmentVariable);
+        var code = await CommandLine.RunAsync(arguments, Environment.GetEnvironmentVariable);
+
+        // Whoever answers a question with Ctrl-C does not want the rest of the script either.
+        if (code == ExitCode.Interrupted && StandardInput.WasInterrupted) await StopSignals.DieOfInterruptAsync();
+        return code;
     }
 
     // The runtime's TLS throws if the user has no home, as a bare user id in a container. Its other parts take "/" then.

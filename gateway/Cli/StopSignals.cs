@@ -4,8 +4,10 @@ namespace Gateway.Cli;
 
 /// <summary>Runs a command, and cancels it on Ctrl-C and SIGTERM.</summary>
 /// <remarks>System.CommandLine could cancel it too, but does not report which signal it received.</remarks>
-internal static class StopSignals
+internal static partial class StopSignals
 {
+    private const int SigInt = 2;
+
     /// <summary>Stopping takes at most five seconds, and the rest is margin.</summary>
     private static readonly TimeSpan EndingMax = TimeSpan.FromSeconds(8);
 
@@ -14,11 +16,11 @@ internal static class StopSignals
     {
         using var stop = new CancellationTokenSource();
         var received = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var running = command(stop.Token);
-
-        // Registered after the command has begun to wait. Before that it may ask for a password, and a signal ends the process at once.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => Receive(signal, ExitCode.Interrupted));
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => Receive(signal, ExitCode.Terminated));
+
+        // Only now, so that no signal kills a command that has begun. On another thread, so that one that blocks is cancelled too.
+        var running = Task.Run(() => command(stop.Token));
         if (await Task.WhenAny(running, received.Task) == running) return await running;
 
         await stop.CancelAsync();
@@ -37,4 +39,15 @@ internal static class StopSignals
             received.TrySetResult(exitCode);
         }
     }
+
+    /// <summary>Ends the process by SIGINT. After Ctrl-C, bash stops a script only if its current command died of the signal.</summary>
+    /// <remarks>
+    /// The runtime restores the terminal and ends the process on its own thread, so the caller must not exit first.
+    /// The first process of a container cannot die this way.
+    /// </remarks>
+    public static Task DieOfInterruptAsync() =>
+        Environment.ProcessId != 1 && Raise(SigInt) == 0 ? Task.Delay(EndingMax) : Task.CompletedTask;
+
+    [LibraryImport("libc", EntryPoint = "raise")]
+    private static partial int Raise(int signal);
 }

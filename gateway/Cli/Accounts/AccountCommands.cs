@@ -32,24 +32,25 @@ internal sealed class AccountCommands(Verbs verbs, Func<string, string?> environ
     }
 
     private Task ChangePasswordAsync(Invocation run) => ChangeAsync(run, password => run.AskAsync<Session>(
-        $"PUT account/password", new PasswordChange(password, UserInput.ReadPassword(run.Get(_fromInput), prompt: "New password:"))));
+        $"PUT account/password",
+        new PasswordChange(password, UserInput.ReadPassword(run.Input, run.Get(_fromInput), prompt: "New password:"))));
 
     private Task EnrolAsync(Invocation run) => ChangeAsync(run, async password =>
     {
         var key = await run.AskAsync<FactorKey>($"POST account/keys");
         await Console.Error.WriteLineAsync($"Enter this key in your authenticator app: {key.Key}\nOr open: {key.Uri}");
-        return await run.AskAsync<Session>($"PUT account/second-factor", new Enrolment(password, key.Key, UserInput.ReadCode()));
+        return await run.AskAsync<Session>($"PUT account/second-factor", new Enrolment(password, key.Key, UserInput.ReadCode(run.Input)));
     });
 
-    private Task UnenrolAsync(Invocation run) => ChangeAsync(
-        run, password => run.AskAsync<Session>($"POST account/second-factor/removal", new FactorRemoval(password, UserInput.ReadCode())));
+    private Task UnenrolAsync(Invocation run) => ChangeAsync(run, password => run.AskAsync<Session>(
+        $"POST account/second-factor/removal", new FactorRemoval(password, UserInput.ReadCode(run.Input))));
 
     /// <summary>A change ends the saved session, and returns the next one.</summary>
     private async Task ChangeAsync(Invocation run, Func<string, Task<Session>> change)
     {
         var login = run.Access.FindLogin(run.Parse)
             ?? throw new SettingException("this needs nasgate login; on a gateway's machine, nasgate user changes any user");
-        var session = await change(UserInput.ReadPassword(run.Get(_fromInput), isNew: false));
+        var session = await change(UserInput.ReadPassword(run.Input, run.Get(_fromInput), isNew: false));
         (login with { Token = session.Token }).Write(SavedLogin.FileOf(environment));
     }
 }

@@ -91,7 +91,7 @@ internal sealed class DomainCommands(Verbs verbs)
         var domain = await run.AskAsync<DomainReport>($"GET domain");
         var question = $"All users of {domain.Realm} lose access at once, also the administrators among them. Their files stay.\n"
             + "Nobody can use an export that demands Kerberos. Leave?";
-        var isConfirmed = run.Get(_yes) || (domain.State == DomainState.Joined && Consent.Ask(question, Console.In, Console.Error));
+        var isConfirmed = run.Get(_yes) || (domain.State == DomainState.Joined && Consent.Ask(question, run.Input, Console.Error));
         if (!isConfirmed && domain.State == DomainState.Joined)
             throw new SettingException("nothing was changed; --yes leaves without asking", ErrorCode.Conflict);
 
@@ -103,7 +103,7 @@ internal sealed class DomainCommands(Verbs verbs)
     {
         var areEveryone = run.Get(_rule) == "everyone";
         if (areEveryone && AccessConsent.MayAsk(run, run.Get(_yes)))
-            AccessConsent.Tell(["Root and the services of every computer in the domain will get what everyone may."], asks: true);
+            AccessConsent.Tell(run, ["Root and the services of every computer in the domain will get what everyone may."], asks: true);
 
         var domain = await run.AskAsync<DomainReport>($"PUT domain/computers", new ComputerChoice(areEveryone));
         run.Report(domain, $"Computers {DomainText.OfComputers(domain)}.");

@@ -60,7 +60,7 @@ internal sealed class DomainJoinCommands(Verbs verbs)
     }
 
     private string ReadPassword(Invocation run) =>
-        UserInput.ReadPassword(run.Get(_stdin), isNew: false, Markup.Escape($"Password of {run.Get(_user)}:"));
+        UserInput.ReadPassword(run.Input, run.Get(_stdin), isNew: false, Markup.Escape($"Password of {run.Get(_user)}:"));
 
     private async Task JoinAsync(Invocation run)
     {

@@ -23,13 +23,13 @@ internal sealed class KeytabCommand(Verbs verbs)
         verbs.Make("import", "Accept tickets with the keys of a keytab", [_file, _names, _servers, _plain, verbs.Json], ImportAsync),
     };
 
-    private static string Read(string path)
+    private static string Read(string path, StandardInput input)
     {
         try
         {
-            using var file = path == "-" ? Console.OpenStandardInput() : File.OpenRead(path);
+            using var file = path == "-" ? null : File.OpenRead(path);
             var bytes = new byte[Protocol.Kerberos.Keytab.BytesMax + 1];
-            var count = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+            var count = file?.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) ?? input.ReadAtMost(bytes);
             return count < bytes.Length
                 ? Convert.ToBase64String(bytes, 0, count)
                 : throw new SettingException($"{path} is too large for the keytab of one account");
@@ -42,7 +42,7 @@ internal sealed class KeytabCommand(Verbs verbs)
 
     private async Task ImportAsync(Invocation run)
     {
-        var keytab = new NewKeytab(Read(run.Get(_file)), run.Get(_names), run.Get(_servers), run.Get(_plain));
+        var keytab = new NewKeytab(Read(run.Get(_file), run.Input), run.Get(_names), run.Get(_servers), run.Get(_plain));
         var domain = await run.AskAsync<DomainReport>($"PUT domain/keytab", keytab);
         DomainCommands.Report(run, domain, DomainText.OfJoin(domain, run.FormatCommand));
     }

@@ -45,7 +45,7 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
         var given = parse.GetValue(_fingerprint)?.Replace(":", "", StringComparison.Ordinal).ToLowerInvariant();
         var clusterKey = given is null ? ReadClusterKey(parse) : null;
         var login = await EstablishTrustAsync(new SavedLogin(address, given ?? known, null), clusterKey, stop);
-        if (parse.GetValue(_token)) login = login with { Token = WrittenText.ReadLine(Console.In)?.Trim() ?? "" };
+        if (parse.GetValue(_token)) login = login with { Token = WrittenText.ReadLine(new StandardInput(stop))?.Trim() ?? "" };
 
         using var api = login.Open();
         var session = login.Token is null
@@ -64,7 +64,8 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
     /// <summary>Asks for a password, and for a one-time code if the gateway wants one.</summary>
     private static async Task<Session> LogInByPasswordAsync(ApiClient api, string user, bool fromInput, CancellationToken stop)
     {
-        var logon = new Logon(user, UserInput.ReadPassword(fromInput, isNew: false));
+        using var input = new StandardInput(stop);
+        var logon = new Logon(user, UserInput.ReadPassword(input, fromInput, isNew: false));
         try
         {
             var session = await api.AskAsync<Session>($"POST session", logon, stop);
@@ -74,7 +75,7 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
         }
         catch (CodeNeededException)
         {
-            return await api.AskAsync<Session>($"POST session", logon with { Otp = UserInput.ReadCode() }, stop);
+            return await api.AskAsync<Session>($"POST session", logon with { Otp = UserInput.ReadCode(input) }, stop);
         }
     }
 

@@ -28,7 +28,7 @@ internal sealed class UserCommands(Verbs verbs)
         verbs.Make("set", "Change a user's role or groups", [_name, _role, _gid, _groups, verbs.Json], SetAsync),
         Dismiss("remove", "Remove a user; the user's files are kept", "removed user", (calls, name) => calls.RemoveAsync(name)),
         Change("passwd", "Set a user's password", [_fromInput], "changed the password of", run =>
-            new(UserInput.ReadPassword(run.Get(_fromInput)))),
+            new(UserInput.ReadPassword(run.Input, run.Get(_fromInput)))),
         verbs.Change(
             "unenrol", "Remove a user's second factor, as when the phone is lost", [_name],
             run => new UserCalls(run).RemoveFactorAsync(run.Get(_name)), run => $"removed the second factor of {run.Get(_name)}"),
@@ -81,7 +81,7 @@ internal sealed class UserCommands(Verbs verbs)
     private async Task AddAsync(Invocation run)
     {
         var (gid, groups) = await ReadGroupsAsync(run);
-        var user = new NewUser(run.Get(_name), UserInput.ReadPassword(run.Get(_fromInput)))
+        var user = new NewUser(run.Get(_name), UserInput.ReadPassword(run.Input, run.Get(_fromInput)))
         {
             Uid = run.Get(_uid),
             Gid = gid,

@@ -134,7 +134,7 @@ internal sealed class BackupCommands(Verbs verbs)
 
     private void Confirm(Invocation run, string question)
     {
-        if (!run.Get(_yes) && !Consent.Ask(question, Console.In, Console.Error))
+        if (!run.Get(_yes) && !Consent.Ask(question, run.Input, Console.Error))
             throw new SettingException("nothing was changed; --yes does it without asking", ErrorCode.Conflict);
     }
 

@@ -33,8 +33,8 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
 
     public IEnumerable<Command> All =>
     [
-        Make("points", "List the times that a backup can restore", [common.UnusedData], _ => { }, ListAsync),
-        Make("extract", "Copy files out of a backup", [_target, _path, _partial, common.UnusedData], _ => { }, ExtractAsync),
+        Make("points", "List the times that a backup can restore", [common.UnusedData], (_, _) => { }, ListAsync),
+        Make("extract", "Copy files out of a backup", [_target, _path, _partial, common.UnusedData], (_, _) => { }, ExtractAsync),
         Make(
             "restore", "Make an empty directory the data directory of a backed-up cluster",
             [common.Data.Option, common.Config, _partial, _nodes, _newSecret, _yes], CheckRestore, RestoreAsync),
@@ -52,27 +52,26 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
     }
 
     /// <param name="check">Refuses a request before the key is asked for.</param>
-    private Command Make(string name, string description, Symbol[] symbols, Action<ParseResult> check, Reading read)
+    private Command Make(string name, string description, Symbol[] symbols, Action<ParseResult, TextReader> check, Reading read)
     {
         var command = new Command(name, description) { _place.Location };
         foreach (var argument in symbols.OfType<Argument>()) command.Add(argument);
         foreach (var option in (Option[])[_keyFile, _at, _volume, .. symbols.OfType<Option>(), .. _place.Options, common.Json])
             command.Add(option);
-
-        // On another thread, because signals are handled only once the command waits.
-        command.SetAction((parse, stop) => Task.Run(() => RunAsync(parse, check, read, stop), stop));
+        command.SetAction((parse, stop) => RunAsync(parse, check, read, stop));
         return command;
     }
 
-    private async Task<int> RunAsync(ParseResult parse, Action<ParseResult> check, Reading read, CancellationToken stop)
+    private async Task<int> RunAsync(ParseResult parse, Action<ParseResult, TextReader> check, Reading read, CancellationToken stop)
     {
         var place = _place.Read(parse);
         var target = place.Open(null, BootTimeProvider.Instance);
         using var owned = target as IDisposable;
-        check(parse);
+        using var input = new StandardInput(stop);
+        check(parse, input);
         try
         {
-            var key = RecoveryKey.Parse(await Task.Run(() => ReadKey(parse), stop).WaitAsync(stop));
+            var key = RecoveryKey.Parse(ReadKey(parse, input));
             var at = parse.GetValue(_at) is { } second ? DateTimeOffset.FromUnixTimeSeconds(second) : (DateTimeOffset?)null;
             var isPartial = parse.CommandResult.Command.Options.Contains(_partial) && parse.GetValue(_partial);
             var choice = new PointChoice(at, parse.GetValue(_volume), isPartial);
@@ -84,14 +83,14 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
         }
     }
 
-    private string ReadKey(ParseResult parse)
+    private string ReadKey(ParseResult parse, StandardInput input)
     {
         try
         {
             return parse.GetValue(_keyFile) is { } file ? WrittenText.ReadFile(file)
                 : Console.IsInputRedirected
-                    ? Console.In.ReadLine() ?? throw new SettingException("the recovery key is missing: give --key-file")
-                : Terminal.OpenForPrompts().Prompt(new TextPrompt<string>("Recovery key:"));
+                    ? input.ReadLine() ?? throw new SettingException("the recovery key is missing: give --key-file")
+                : input.Prompt(new TextPrompt<string>("Recovery key:"));
         }
         catch (InvalidDataException error)
         {
@@ -131,14 +130,14 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
     private string FindData(ParseResult parse) =>
         new Deployment.RecoveryFiles(common).FindData(parse, common.OpenSources(parse, environment));
 
-    private void CheckRestore(ParseResult parse)
+    private void CheckRestore(ParseResult parse, TextReader input)
     {
         if (parse.GetValue(_nodes) is not (null or 1 or 3 or 5 or 7))
             throw new SettingException("--nodes must be an odd number from 1 to 7");
         BackupRestore.RequireEmpty(FindData(parse));
         const string question =
             "With a new secret, users need new passwords, and tokens, backups and the domain must be set up again. Go on?";
-        if (parse.GetValue(_newSecret) && !parse.GetValue(_yes) && !Consent.Ask(question, Console.In, Console.Error))
+        if (parse.GetValue(_newSecret) && !parse.GetValue(_yes) && !Consent.Ask(question, input, Console.Error))
             throw new SettingException("nothing was changed; --yes does it without asking", ErrorCode.Conflict);
     }
 
@@ -156,7 +155,7 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
         return ExitCode.Success;
     }
 
-    private void CheckServe(ParseResult parse)
+    private void CheckServe(ParseResult parse, TextReader _)
     {
         var data = _site.Read(parse).Process.DataDirectory;
         if (SecondSiteOptions.HasGateway(data))

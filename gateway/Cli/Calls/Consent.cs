@@ -26,7 +26,7 @@ internal static partial class Consent
         Prompt(question, $"y/n; Enter is no, but {patience.TotalSeconds:0} seconds without an answer are yes", Console.Error);
         for (var wait = new BoundedWait(patience, LookAgain, TimeProvider.System); await wait.TryPauseAsync(stop);)
         {
-            if (Console.KeyAvailable) return IsYes(await Task.Run(Console.ReadLine, stop).WaitAsync(stop));
+            if (Console.KeyAvailable) return IsYes(new StandardInput(stop).ReadLine());
         }
 
         Console.Error.WriteLine();

@@ -17,6 +17,8 @@ internal sealed class Invocation(Verbs verbs, ParseResult parse, CancellationTok
 
     public CancellationToken Stop => stop;
 
+    public StandardInput Input => new(stop);
+
     public GatewayAccess Access => verbs.Access;
 
     /// <summary>True if the command uses the gateway on this machine, and not that of a login.</summary>

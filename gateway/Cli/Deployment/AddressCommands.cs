@@ -91,7 +91,7 @@ internal sealed class AddressCommands(Verbs verbs)
         if (!isConfirmed && AddressRoutes.DescribeUse(await run.AskAsync<Gathered<AddressReport>>($"GET addresses"), address) is { } use)
         {
             isConfirmed =
-                Consent.Ask($"{use}. Its clients will hang until they mount another address. Remove it?", Console.In, Console.Error);
+                Consent.Ask($"{use}. Its clients will hang until they mount another address. Remove it?", run.Input, Console.Error);
             if (!isConfirmed) throw new SettingException("nothing was changed; --yes removes it without asking", ErrorCode.Conflict);
         }
 

@@ -28,7 +28,7 @@ internal sealed class JoinCommand(CommonSettings common, UpSettings up, Func<str
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken stop)
     {
-        var token = ReadToken(parse);
+        var token = ReadToken(parse, stop);
         var isService = SystemdUnit.IsAvailable && !up.HasSettings(parse);
         if (SystemdUnit.IsAvailable && !isService && !parse.GetValue(_noStart))
         {
@@ -61,12 +61,12 @@ internal sealed class JoinCommand(CommonSettings common, UpSettings up, Func<str
             : $"This machine is already in the cluster, as {place}. To add another one, run the command there.";
     }
 
-    private JoinToken ReadToken(ParseResult parse)
+    private JoinToken ReadToken(ParseResult parse, CancellationToken stop)
     {
         if (JoinToken.LooksLikeOne(parse.GetRequiredValue(_host)))
             throw OperationException.Invalid("the address comes first: nasgate join HOST TOKEN");
 
         var text = parse.GetRequiredValue(_token);
-        return JoinToken.Parse(text == "-" ? Console.In.ReadLine() ?? "" : text);
+        return JoinToken.Parse(text == "-" ? new StandardInput(stop).ReadLine() ?? "" : text);
     }
 }

@@ -43,7 +43,7 @@ internal sealed class JoinPlace(UpSettings up)
         {
             Location = parse.GetValue(_location),
         };
-        if (parse.GetValue(_acceptLoss) && !parse.GetValue(_yes)) await ConfirmLossAsync(place.Name);
+        if (parse.GetValue(_acceptLoss) && !parse.GetValue(_yes)) await ConfirmLossAsync(place.Name, new StandardInput(stop));
 
         var isWitness = parse.GetValue(_witness);
         var joiner = new Joiner(server, token, place, isWitness, TimeProvider.System)
@@ -56,10 +56,10 @@ internal sealed class JoinPlace(UpSettings up)
         return await joiner.RunAsync(directory, stop);
     }
 
-    private static async Task ConfirmLossAsync(string name)
+    private static async Task ConfirmLossAsync(string name, TextReader input)
     {
         await Console.Error.WriteAsync(
             $"The old disk of {name} can never return, and files that need it stay unreadable. Type {name} to confirm: ");
-        if (Console.In.ReadLine()?.Trim() != name) throw new SettingException("the name does not match: nothing was changed");
+        if (input.ReadLine()?.Trim() != name) throw new SettingException("the name does not match: nothing was changed");
     }
 }

@@ -59,7 +59,7 @@ internal sealed class LayoutCommands(Verbs verbs)
     public static async Task ConfirmAsync(Invocation run, string question, string name)
     {
         await (run.IsJson ? Console.Error : Console.Out).WriteAsync($"{question} Type {name} to confirm: ");
-        if (Console.In.ReadLine()?.Trim() != name) throw new SettingException("the name does not match: nothing was changed");
+        if (run.Input.ReadLine()?.Trim() != name) throw new SettingException("the name does not match: nothing was changed");
     }
 
     public static string DescribeSpreading(string volume) =>

@@ -42,7 +42,7 @@ internal sealed class MachineCommands(Verbs verbs)
         var plan = await run.AskAsync<RemovalPlan>($"GET machines/{name}/removal");
         foreach (var line in plan.Moves.Append($"Afterwards, {plan.Afterwards}")) await Talk(run).WriteLineAsync(PlainText.Of(line));
         await Talk(run).WriteAsync($"{name} loses its copies and its certificates permanently. Type its name to confirm: ");
-        if (Console.In.ReadLine()?.Trim() != name) throw new SettingException("the name does not match: nothing was removed; see --yes");
+        if (run.Input.ReadLine()?.Trim() != name) throw new SettingException("the name does not match: nothing was removed; see --yes");
     }
 
     /// <returns>The last line to print.</returns>

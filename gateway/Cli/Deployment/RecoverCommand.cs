@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Gateway.Cli.Calls;
 using Gateway.Cluster.Backups;
 using Gateway.Cluster.Records;
 using Gateway.Cluster.Recovery;
@@ -21,9 +22,7 @@ internal sealed class RecoverCommand(CommonSettings common, Func<string, string?
     {
         var command = new Command("recover", "Bring volumes back after the control plane, most nodes or the secret were lost");
         foreach (var option in _options.Options.Concat(_place.Options).Append(common.Json)) command.Add(option);
-
-        // On another thread, because signals are handled only once the command waits.
-        command.SetAction((parse, stop) => Task.Run(() => RunAsync(parse, stop), stop));
+        command.SetAction(RunAsync);
         return command;
     }
 
@@ -31,7 +30,8 @@ internal sealed class RecoverCommand(CommonSettings common, Func<string, string?
     {
         var sources = common.OpenSources(parse, environment);
         var (request, data) = (_options.Read(parse, sources), _place.Files.FindData(parse, sources));
-        var dialog = new RecoveryDialog(parse.GetValue(common.Json), parse.GetValue(_options.DryRun), parse.GetValue(_options.Yes));
+        var dialog = new RecoveryDialog(
+            new StandardInput(stop), parse.GetValue(common.Json), parse.GetValue(_options.DryRun), parse.GetValue(_options.Yes));
         dialog.Begin(data);
         using var disks = new FoundDisks(data);
         disks.Link(parse.GetValue(_options.Disks)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? []);

@@ -5,7 +5,7 @@ using Gateway.Settings;
 namespace Gateway.Cli.Deployment;
 
 /// <summary>Shows the plan of <c>recover</c>, asks before what cannot be undone, and reports the result.</summary>
-internal sealed class RecoveryDialog(bool isJson, bool isDryRun, bool isConfirmed)
+internal sealed class RecoveryDialog(TextReader input, bool isJson, bool isDryRun, bool isConfirmed)
 {
     private const string NewSecretAnswer = "new secret";
 
@@ -57,6 +57,6 @@ internal sealed class RecoveryDialog(bool isJson, bool isDryRun, bool isConfirme
         if (isConfirmed) return;
 
         Questions.Write($"{question} to confirm: ");
-        if (Console.In.ReadLine()?.Trim() != answer) throw new SettingException("the answer does not match: nothing was changed");
+        if (input.ReadLine()?.Trim() != answer) throw new SettingException("the answer does not match: nothing was changed");
     }
 }

@@ -102,7 +102,7 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
         {
             var question = run.IsJson ? Console.Error : Console.Out;
             question.Write($"This deletes the volume {volume} with all its files, on all nodes. Type its name to confirm: ");
-            if (Console.In.ReadLine()?.Trim() != volume) throw new SettingException("the name does not match: nothing was deleted");
+            if (run.Input.ReadLine()?.Trim() != volume) throw new SettingException("the name does not match: nothing was deleted");
         }
 
         await run.SendAsync($"DELETE volumes/{volume}?force={run.Get(_force)}");

@@ -20,23 +20,23 @@ internal static class AccessConsent
         // The result names the restrictions too, so only a question needs them now.
         var asks = MayAsk(run, isConfirmed) && found.NeedsConsent;
         SharingText.Warn(found.Warnings);
-        Tell(Describe(asks ? found : found with { Removed = [] }), asks);
+        Tell(run, Describe(asks ? found : found with { Removed = [] }), asks);
     }
 
     /// <summary>For a change of the options of a share or an export. A script learns from the result what was removed.</summary>
     public static async Task RequireAsync<T>(Invocation run, FormattableString preview, object body, bool isConfirmed)
     {
         if (MayAsk(run, isConfirmed) && await TryAskAsync<SharingChange<T>>(run, preview, body) is { Removed: [_, ..] } found)
-            Tell(Describe(new AccessPreview { Removed = found.Removed }), asks: true);
+            Tell(run, Describe(new AccessPreview { Removed = found.Removed }), asks: true);
     }
 
     public static bool MayAsk(Invocation run, bool isConfirmed) => Consent.IsOnTerminal && !run.IsJson && !isConfirmed;
 
     /// <exception cref="SettingException">The user did not agree.</exception>
-    public static void Tell(IEnumerable<string> lines, bool asks)
+    public static void Tell(Invocation run, IEnumerable<string> lines, bool asks)
     {
         foreach (var line in lines) Console.Error.WriteLine(PlainText.Of(line));
-        if (asks && !Consent.Ask("Continue?", Console.In, Console.Error)) throw new SettingException("nothing was changed");
+        if (asks && !Consent.Ask("Continue?", run.Input, Console.Error)) throw new SettingException("nothing was changed");
     }
 
     public static IEnumerable<string> Describe(AccessPreview preview)

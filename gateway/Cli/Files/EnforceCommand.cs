@@ -53,7 +53,7 @@ internal sealed class EnforceCommand(Verbs verbs)
         }
 
         var takesAccess = found.Exists(one => one.Share is not { WiderCount: 0, IsComplete: true, Warnings: [] });
-        AccessConsent.Tell(lines, takesAccess && AccessConsent.MayAsk(run, run.Get(_yes)));
+        AccessConsent.Tell(run, lines, takesAccess && AccessConsent.MayAsk(run, run.Get(_yes)));
         var done = new List<string>();
         foreach (var (volume, share) in found) done.AddRange(await EnforceAsync(run, volume, share.Share));
         run.Report(report, done);

@@ -81,9 +81,7 @@ internal sealed class ExtractCommand(CommonSettings common)
         if (others.Contains("")) throw new SettingException("--with must not be empty");
 
         var extractor = new Extractor(node, target, parse.GetValue(_volume), parse.GetValue(_path)) { Others = others };
-
-        // On another thread, because signals are handled only once the command waits.
-        var report = await Task.Run(() => extractor.RunAsync(stop), stop);
+        var report = await extractor.RunAsync(stop);
         var origin = Invariant($"The last change that this node has is from {report.LastChange:u}. Other nodes may have later ones.");
         Output.Write(
             parse.GetValue(common.Json), report, Describe(report, origin, "If you have another node's directory, extract it too."));

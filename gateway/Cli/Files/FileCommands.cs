@@ -68,7 +68,8 @@ internal sealed class FileCommands(Verbs verbs)
 
     private Task PutAsync(Invocation run) => run.Get(_from) is { } local
         ? new LocalUpload(run, run.Get(_replace), TimeProvider.System).RunAsync(local, run.Get(_path))
-        : run.SendAsync($"PUT volumes/{run.Volume}/content?path={run.Get(_path)}&replace={run.Get(_replace)}", Console.OpenStandardInput());
+        : run.SendAsync($"PUT volumes/{run.Volume}/content?path={run.Get(_path)}&replace={run.Get(_replace)}", StandardInput.OpenBytes())
+            .WaitAsync(run.Stop);
 
     private async Task GetAsync(Invocation run)
     {

@@ -66,7 +66,7 @@ internal sealed class ImportCommand(Verbs verbs)
         var report = await run.AskAsync<ImportReport>($"POST volumes/{run.Volume}/import", request with { DryRun = true });
         if (!run.Get(_dryRun) && report.Items.Any(step => step.State == ImportState.New))
         {
-            if (!run.Get(_yes)) await ConfirmAsync(report);
+            if (!run.Get(_yes)) await ConfirmAsync(run, report);
             report = await run.AskAsync<ImportReport>($"POST volumes/{run.Volume}/import", request);
         }
 
@@ -79,10 +79,10 @@ internal sealed class ImportCommand(Verbs verbs)
         SharingText.Warn(report.Warnings);
     }
 
-    private static async Task ConfirmAsync(ImportReport plan)
+    private static async Task ConfirmAsync(Invocation run, ImportReport plan)
     {
         foreach (var line in Describe(plan)) await Console.Error.WriteLineAsync(PlainText.Of(line));
-        if (!Consent.Ask("Make those that are new?", Console.In, Console.Error))
+        if (!Consent.Ask("Make those that are new?", run.Input, Console.Error))
             throw new SettingException("nothing was changed; --yes confirms it in a script");
     }
 }

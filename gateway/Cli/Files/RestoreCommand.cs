@@ -83,13 +83,13 @@ internal sealed class RestoreCommand(Verbs verbs)
             string[] lines = restore.To is null
                 ? [.. Summarize(found, "Files and directories"), "--keep-permissions restores only the content."]
                 : [$"The copy gets the permissions of that time. More access than now for: {string.Join(", ", gainers)}."];
-            AccessConsent.Tell(lines, asks: true);
+            AccessConsent.Tell(run, lines, asks: true);
         }
         catch (OperationException error) when (restore.To is not null || error.Code == ErrorCode.Unsupported)
         {
             // A wrong path or time fails here too, before the question.
             await AccessConsent.TryAskAsync<RestoreDifference>(run, Preview(run), restore);
-            AccessConsent.Tell(["The files get the permissions of that time, which could not be compared with today's."], asks: true);
+            AccessConsent.Tell(run, ["The files get the permissions of that time, which could not be compared with today's."], asks: true);
         }
     }
 

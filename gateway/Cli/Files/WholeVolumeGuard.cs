@@ -28,7 +28,7 @@ internal sealed record WholeVolumeGuard(string Kind, string Name, string? Volume
     {
         var volume = (string?)fields["volume"] ?? GatewayOptions.FirstVolume;
         var isDoubtful = !fields.ContainsKey("directory") && name.Trim('/') != volume && !run.IsJson;
-        if (isDoubtful && Consent.IsOnTerminal) new WholeVolumeGuard(kind, name, volume).Confirm(Console.In, Console.Error);
+        if (isDoubtful && Consent.IsOnTerminal) new WholeVolumeGuard(kind, name, volume).Confirm(run.Input, Console.Error);
         var added = await run.AskAsync<T>($"POST {kind}s", fields);
         var option = kind == "share" ? "--write" : "--directory";
         if (isDoubtful) SharingText.Warn([$"it serves the whole volume; for one folder, remove it, and add it with {option}"]);

@@ -57,7 +57,7 @@ internal sealed class JobCommands(Verbs verbs)
         if (job.State == JobState.Running && !run.Get(_yes) && JobText.Remains(job.Kind) is { } remains)
         {
             if (!Consent.IsOnTerminal) throw new SettingException($"{remains} To cancel {JobText.Title(job)}, add --yes");
-            if (!Consent.Ask($"{remains} Cancel {JobText.Title(job)}?", Console.In, Console.Error))
+            if (!Consent.Ask($"{remains} Cancel {JobText.Title(job)}?", run.Input, Console.Error))
                 throw new SettingException("the job continues");
         }
 

@@ -50,7 +50,7 @@ internal sealed class MailCommand(Verbs verbs)
         var old = await ReadAsync(run);
         var change = ReadChange(run, old);
         if (change.User is { } user ? user.Length > 0 : run.Get(_fromInput))
-            change = change with { Password = UserInput.ReadPassword(run.Get(_fromInput), isNew: false) };
+            change = change with { Password = UserInput.ReadPassword(run.Input, run.Get(_fromInput), isNew: false) };
         await run.SendAsync($"PATCH settings/mail", change);
         var now = await ReadAsync(run) ?? throw OperationException.Conflict("mail was turned off concurrently");
         run.Report(now, Describe(old, now));

@@ -51,7 +51,7 @@ internal sealed class NetworkCommands(Verbs verbs)
             var lines = NfsExposure.Foretell(
                 exports.Where(one => clients is null || !NfsExposure.IsOfVolume(one)),
                 "To prevent that, add --nfs ADDRESS,… or --nfs off.");
-            if (lines.Length > 0) AccessConsent.Tell([.. lines], asks: true);
+            if (lines.Length > 0) AccessConsent.Tell(run, [.. lines], asks: true);
         }
 
         // The clients come first, so that no other computer ever gets in. They stay as they are if the gateway will refuse the rest.

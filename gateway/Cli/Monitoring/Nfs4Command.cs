@@ -38,7 +38,7 @@ internal sealed class Nfs4Command(Verbs verbs)
     {
         var isOn = run.Get(_state) == "on";
         var needsConsent = !isOn && !run.Get(_yes) && (await run.AskAsync<Nfs4Setting>($"GET settings/nfs4")).On;
-        if (needsConsent && !Consent.Ask(Question, Console.In, Console.Error))
+        if (needsConsent && !Consent.Ask(Question, run.Input, Console.Error))
             throw new SettingException("nothing was changed; --yes does it without asking", ErrorCode.Conflict);
 
         await run.SendAsync($"PUT settings/nfs4", new Nfs4Setting(isOn, (long?)run.Get(_silence)?.TotalSeconds));

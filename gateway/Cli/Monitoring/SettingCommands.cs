@@ -142,7 +142,7 @@ internal sealed class SettingCommands(Verbs verbs)
     private async Task SetWebhookAsync(Invocation run)
     {
         WebhookFormat? format = run.Get(_format) is { } name ? Enum.Parse<WebhookFormat>(name, ignoreCase: true) : null;
-        await run.SendAsync($"PUT settings/webhook", new Webhook(WrittenText.ReadLine(Console.In)?.Trim() ?? "", format));
+        await run.SendAsync($"PUT settings/webhook", new Webhook(WrittenText.ReadLine(run.Input)?.Trim() ?? "", format));
         var now = await run.AskAsync<SettingsReport>($"GET settings");
         run.Report(now, $"{DescribeWebhook(now)} To test it: {run.FormatCommand("alert test")}");
     }

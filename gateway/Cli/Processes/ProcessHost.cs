@@ -78,8 +78,6 @@ internal sealed class ProcessHost : IDisposable
     /// <returns>The exit code. An exception from the start or stop of a part is thrown after all parts have stopped.</returns>
     public async Task<int> RunAsync(Func<CancellationToken, Task> announce, CancellationToken stop)
     {
-        // Signal handlers are installed when the command first yields. A start without any wait would report readiness before that.
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         using var host = Build();
         using var stopping = stop.Register(Lifetime.Stop);
         try

@@ -160,20 +160,6 @@ public sealed class ProcessHostTests : IDisposable
         Assert.That(Calls(), Is.EqualTo("+a -a"));
     }
 
-    [Test]
-    public async Task The_caller_can_install_signal_handlers_while_the_parts_start()
-    {
-        using var hasReturned = new ManualResetEventSlim();
-        _host.AddStep("slow", () => _calls.Add(hasReturned.Wait(TimeSpan.FromSeconds(30)) ? "returned" : "blocked"));
-        var running = RunAsync();
-        hasReturned.Set();
-        await _systemd.ReceiveReadyAsync();
-
-        await _stop.CancelAsync();
-        await running;
-        Assert.That(Calls(), Is.EqualTo("returned announce"));
-    }
-
     private static void Throw(Exception error) => throw error;
 
     private Part<Recorder> Add(string name) => _host.Add(name, () => new Recorder(name, _calls));
