@@ -1,7 +1,7 @@
 # What the tests need on the machine: installed by root, named for others. Sourced by ./test.
 
 packages_native=(liblmdb0 libgssapi-krb5-2)
-packages_unit=(etcd-server etcd-client samba-common-bin)
+packages_unit=(etcd-server etcd-client samba-common-bin strace)
 packages_lab=(acl btrfs-progs cryptsetup-bin e2fsprogs rsync xfsprogs user-mode-linux kmod iproute2 iputils-ping util-linux nfs-common rpcbind netbase fio sqlite3 git
   gcc libc6-dev make diffutils tar procps cifs-utils smbclient quota restic autofs nftables avahi-daemon avahi-utils curl dbus-daemon wsdd patchelf
   libnfs-utils nfs4-acl-tools tshark)

@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using Gateway.Cli.Printing;
 using Spectre.Console;
 
@@ -8,11 +9,19 @@ namespace Gateway.Cli.Calls;
 #pragma warning disable RS0030 // This class is what the rule asks for.
 internal sealed class StandardInput(CancellationToken stop) : TextReader
 {
+    private static readonly PipeOptions Buffering = new(pauseWriterThreshold: 1 << 20, minimumSegmentSize: 64 << 10);
+
     /// <summary>Whether this process was interrupted while it waited for input.</summary>
     public static bool WasInterrupted { get; private set; }
 
-    /// <summary>Its reads ignore cancellation, so the caller must stop waiting for them.</summary>
-    public static Stream OpenBytes() => Console.OpenStandardInput();
+    /// <summary>Opens the input as bytes. The stream fails instead of ending if a signal has arrived by then.</summary>
+    /// <remarks>Ctrl-C also ends the program that writes to this one. Its partial output must not pass for a whole file.</remarks>
+    public Stream OpenBytes()
+    {
+        var pipe = new Pipe(Buffering);
+        _ = FillAsync(pipe.Writer, new SignalLatch());
+        return pipe.Reader.AsStream();
+    }
 
     public override int Read() => Await(() => Console.In.Read());
 
@@ -20,11 +29,30 @@ internal sealed class StandardInput(CancellationToken stop) : TextReader
 
     public int ReadAtMost(byte[] buffer) => Await(() =>
     {
-        using var input = OpenBytes();
+        using var input = Console.OpenStandardInput();
         return input.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
     });
 
     public string Prompt(TextPrompt<string> prompt) => Await(() => Terminal.OpenForPrompts().Prompt(prompt));
+
+    private async Task FillAsync(PipeWriter pipe, SignalLatch signals)
+    {
+        try
+        {
+            await using var input = Console.OpenStandardInput();
+            await input.CopyToAsync(pipe, stop);
+
+            // The cancellation is on its way.
+            if (signals.IsSet) await Task.Delay(Timeout.Infinite, stop);
+            await pipe.CompleteAsync();
+        }
+        catch (Exception error)
+        {
+            // The HTTP client would take an IOException for a failure of its connection.
+            await pipe.CompleteAsync(
+                error is IOException ? OperationException.Invalid($"cannot read standard input: {error.Message}") : error);
+        }
+    }
 
     // An interrupted read keeps its thread until the process ends.
     private T Await<T>(Func<T> read)

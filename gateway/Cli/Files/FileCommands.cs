@@ -68,8 +68,7 @@ internal sealed class FileCommands(Verbs verbs)
 
     private Task PutAsync(Invocation run) => run.Get(_from) is { } local
         ? new LocalUpload(run, run.Get(_replace), TimeProvider.System).RunAsync(local, run.Get(_path))
-        : run.SendAsync($"PUT volumes/{run.Volume}/content?path={run.Get(_path)}&replace={run.Get(_replace)}", StandardInput.OpenBytes())
-            .WaitAsync(run.Stop);
+        : run.SendAsync($"PUT volumes/{run.Volume}/content?path={run.Get(_path)}&replace={run.Get(_replace)}", run.Input.OpenBytes());
 
     private async Task GetAsync(Invocation run)
     {
