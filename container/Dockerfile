@@ -3,9 +3,9 @@
 #   docker build -f container/Dockerfile -t nasgate .
 #   docker build -f container/Dockerfile -t nasgate --build-arg PROGRAM=prebuilt .    # after: dotnet publish gateway -c Release -o artifacts/publish
 #
-# SDK and BASE select other build and base images. BASE needs the ASP.NET Core 10 runtime, and the packages below or apt to install them.
-ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0
-ARG BASE=mcr.microsoft.com/dotnet/aspnet:10.0
+# SDK and BASE select other build and base images. BASE needs the ASP.NET Core 11 runtime, and the packages below or apt to install them.
+ARG SDK=mcr.microsoft.com/dotnet/sdk:11.0
+ARG BASE=mcr.microsoft.com/dotnet/aspnet:11.0
 ARG PROGRAM=build
 
 FROM ${SDK} AS build

@@ -32,7 +32,7 @@ jobs:
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - uses: azure/setup-helm@v4
       # ./test installs the S3 servers with it.
       - uses: mamba-org/setup-micromamba@v2

@@ -20,7 +20,7 @@ internal sealed class AddressWatch : IAsyncDisposable
     private readonly BackgroundLoop _loop;
     private readonly ILogger _logger;
     private ControlWatch? _watch;
-    private AddressRecord _record = new();
+    private ServiceAddressRecord _record = new();
 
     private AddressWatch(ServiceAddresses addresses, Func<IPAddress> listen, BackgroundLoops loops, ILogger logger) =>
         (_addresses, _listen, _logger, _loop) = (addresses, listen, logger, new("check the service addresses", loops, logger));
@@ -32,10 +32,10 @@ internal sealed class AddressWatch : IAsyncDisposable
         IControlPlane control, ServiceAddresses addresses, Func<IPAddress> listen, BackgroundLoops loops, ILogger logger,
         CancellationToken stop)
     {
-        var first = await control.ListAsync(AddressRecord.Key, stop);
+        var first = await control.ListAsync(ServiceAddressRecord.Key, stop);
         var watch = new AddressWatch(addresses, listen, loops, logger);
         await watch.LearnAsync(first, stop);
-        watch._watch = new ControlWatch(control, AddressRecord.Key, watch.LearnAsync, loops, logger);
+        watch._watch = new ControlWatch(control, ServiceAddressRecord.Key, watch.LearnAsync, loops, logger);
         watch._loop.Start(watch.LookAsync, Timeout.InfiniteTimeSpan);
         return watch;
     }
@@ -51,7 +51,7 @@ internal sealed class AddressWatch : IAsyncDisposable
     {
         try
         {
-            Volatile.Write(ref _record, AddressRecords.Read(view.Values.GetValueOrDefault(AddressRecord.Key)));
+            Volatile.Write(ref _record, AddressRecords.Read(view.Values.GetValueOrDefault(ServiceAddressRecord.Key)));
         }
         catch (StartException error)
         {

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.IO.Compression;
 using System.Security.Cryptography;
-using ZstdSharp;
 
 namespace Gateway.Replication.Backups;
 
@@ -19,18 +19,20 @@ internal sealed class FrameCipher(RecoveryKey key, string name) : IDisposable
     private const int TagBytes = 16;
 
     private readonly AesGcm _gcm = new(key.Derive(name), TagBytes);
-    private Decompressor? _decompressor;
 
-    public static Compressor CreateCompressor() => new(level: 1);
+    public static ZstandardEncoder CreateCompressor() => new(quality: 1);
 
-    public static int BytesMaxOf(int contentBytes) => NonceBytes + Compressor.GetCompressBound(contentBytes) + TagBytes;
+    public static int BytesMaxOf(int contentBytes) => NonceBytes + (int)ZstandardEncoder.GetMaxCompressedLength(contentBytes) + TagBytes;
 
     /// <summary>Returns the length of the frame.</summary>
     /// <param name="frame">Has at least <see cref="BytesMaxOf"/> the content.</param>
-    public int Seal(Compressor compressor, ReadOnlySpan<byte> content, int offset, Span<byte> frame)
+    public int Seal(ZstandardEncoder compressor, ReadOnlySpan<byte> content, int offset, Span<byte> frame)
     {
         Invariant.Holds(content.Length <= ContentBytesMax, "The content fits into a frame.");
-        var text = frame.Slice(NonceBytes, compressor.Wrap(content, frame[NonceBytes..^TagBytes]));
+        compressor.Reset();
+        var status = compressor.Compress(content, frame[NonceBytes..^TagBytes], out _, out var compressedBytes, isFinalBlock: true);
+        Invariant.Holds(status == OperationStatus.Done, "The frame has room for the compressed content.");
+        var text = frame.Slice(NonceBytes, compressedBytes);
         RandomNumberGenerator.Fill(frame[..NonceBytes]);
         _gcm.Encrypt(frame[..NonceBytes], text, text, frame.Slice(NonceBytes + text.Length, TagBytes), Context(offset, stackalloc byte[8]));
         return NonceBytes + text.Length + TagBytes;
@@ -47,11 +49,11 @@ internal sealed class FrameCipher(RecoveryKey key, string name) : IDisposable
             _gcm.Decrypt(frame[..NonceBytes], frame[NonceBytes..^TagBytes], frame[^TagBytes..], text, Context(offset, stackalloc byte[8]));
 
             // An intruder has the key, so the length is not trusted.
-            if (Decompressor.GetDecompressedSize(text) is not (<= ContentBytesMax and var length)) return null;
+            if (!ZstandardDecoder.TryGetMaxDecompressedLength(text, out var length) || length is < 0 or > ContentBytesMax) return null;
             var content = GC.AllocateUninitializedArray<byte>((int)length);
-            return (_decompressor ??= new Decompressor()).Unwrap(text, content) == content.Length ? content : null;
+            return ZstandardDecoder.TryDecompress(text, content, out var written) && written == content.Length ? content : null;
         }
-        catch (Exception error) when (error is AuthenticationTagMismatchException or ZstdException)
+        catch (AuthenticationTagMismatchException)
         {
             return null;
         }
@@ -61,11 +63,7 @@ internal sealed class FrameCipher(RecoveryKey key, string name) : IDisposable
         }
     }
 
-    public void Dispose()
-    {
-        _gcm.Dispose();
-        _decompressor?.Dispose();
-    }
+    public void Dispose() => _gcm.Dispose();
 
     private static Span<byte> Context(int offset, Span<byte> bytes)
     {

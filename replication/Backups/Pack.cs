@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using ZstdSharp;
+using System.IO.Compression;
 
 namespace Gateway.Replication.Backups;
 
@@ -44,7 +44,7 @@ internal sealed class Pack(ObjectId id, FrameCipher cipher, byte[] buffer) : IDi
         return offset == end;
     }
 
-    public FramePlace Add(Compressor compressor, ReadOnlySpan<byte> content)
+    public FramePlace Add(ZstandardEncoder compressor, ReadOnlySpan<byte> content)
     {
         var place = new FramePlace(id, Length, Append(compressor, content));
         BinaryPrimitives.WriteInt32LittleEndian(_lengths.GetSpan(sizeof(int)), place.Length);
@@ -52,7 +52,7 @@ internal sealed class Pack(ObjectId id, FrameCipher cipher, byte[] buffer) : IDi
         return place;
     }
 
-    public ReadOnlyMemory<byte> Finish(Compressor compressor)
+    public ReadOnlyMemory<byte> Finish(ZstandardEncoder compressor)
     {
         var length = Append(compressor, _lengths.WrittenSpan);
         BinaryPrimitives.WriteInt32LittleEndian(_buffer.AsSpan(Length), length);
@@ -62,7 +62,7 @@ internal sealed class Pack(ObjectId id, FrameCipher cipher, byte[] buffer) : IDi
     public void Dispose() => cipher.Dispose();
 
     // The buffer grows in few steps, because most packs are tiny or full.
-    private int Append(Compressor compressor, ReadOnlySpan<byte> content)
+    private int Append(ZstandardEncoder compressor, ReadOnlySpan<byte> content)
     {
         var needed = Length + FrameCipher.BytesMaxOf(content.Length) + sizeof(int);
         Invariant.Holds(needed <= BytesMax, "A frame fits into its pack.");

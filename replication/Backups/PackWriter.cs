@@ -1,4 +1,4 @@
-using ZstdSharp;
+using System.IO.Compression;
 
 namespace Gateway.Replication.Backups;
 
@@ -9,7 +9,7 @@ internal sealed class PackWriter(VolumeBackup backup, WriterId writer, BackupOpt
 {
     private const int UploadsMax = 3;
 
-    private readonly Compressor _compressor = FrameCipher.CreateCompressor();
+    private readonly ZstandardEncoder _compressor = FrameCipher.CreateCompressor();
     private readonly Queue<Task<byte[]>> _uploads = new();
     private readonly List<ObjectSize> _packs = [];
 

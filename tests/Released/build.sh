@@ -15,10 +15,12 @@ if [ ! -x "$cache/nasgate" ]; then
   sources=$(mktemp -d)
   trap 'rm -rf "$sources"' EXIT
   git -C "$root" archive "$commit" | tar -x -C "$sources"
+  # The program gets the runtime that it was released with. A newer SDK builds it, and may have new warnings.
+  rm -f "$sources/global.json"
   DOTNET_TieredPGO=0 nice dotnet publish "$sources/gateway" -c Release -v q -nologo --disable-build-servers -p:RunAnalyzers=false \
-    -p:NuGetAudit=false -p:SourceRevisionId="$commit" -o "$cache/publish" >&2 9>&-
+    --self-contained -p:TreatWarningsAsErrors=false -p:NuGetAudit=false -p:SourceRevisionId="$commit" -o "$cache/publish" >&2 9>&-
   # shellcheck disable=SC2016
-  printf '#!/bin/sh\nexec dotnet "$(dirname "$0")/publish/nasgate.dll" "$@"\n' >"$cache/nasgate"
+  printf '#!/bin/sh\nexec "$(dirname "$0")/publish/nasgate" "$@"\n' >"$cache/nasgate"
   chmod +x "$cache/nasgate"
 fi
 echo "$cache/nasgate"

@@ -44,8 +44,8 @@ need_packages() {
 }
 
 need_sdk() {
-  command -v dotnet >/dev/null && dotnet --list-sdks 2>/dev/null | grep '^10\.' >/dev/null && return 0
-  say "the .NET 10 SDK is missing; install it from https://dot.net (package dotnet-sdk-10.0) and run this again"
+  command -v dotnet >/dev/null && dotnet --list-sdks 2>/dev/null | grep '^11\.' >/dev/null && return 0
+  say "the .NET 11 SDK is missing; install it from https://dot.net (package dotnet-sdk-11.0) and run this again"
   return 1
 }
 

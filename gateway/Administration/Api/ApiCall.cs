@@ -90,7 +90,7 @@ internal sealed class ApiCall(HttpContext http, ApiIdentity identity, ApiParts a
         }
         catch (JsonException error)
         {
-            throw ApiException.Invalid(JsonMistake.Describe(error, ApiJson.Strict.GetTypeInfo(typeof(T))));
+            throw ApiException.Invalid(JsonMistake.Describe(error, ApiJson.Strict.GetTypeInfo<T>()));
         }
     }
 

@@ -70,7 +70,11 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
         {
             var session = await api.AskAsync<Session>($"POST session", logon, stop);
             if (session.SecondFactor == FactorState.Missing)
-                await Console.Error.WriteLineAsync("nasgate: you must set up a second factor first: run nasgate account enrol");
+            {
+                await Console.Error.WriteLineAsync(
+                    "nasgate: you must set up a second factor first: run nasgate account enrol", CancellationToken.None);
+            }
+
             return session;
         }
         catch (CodeNeededException)

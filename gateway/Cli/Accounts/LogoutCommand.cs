@@ -35,7 +35,7 @@ internal static class LogoutCommand
         }
         catch (Exception error) when (Failure.IsOfCall(error))
         {
-            await Console.Error.WriteLineAsync($"nasgate: logged out on this machine only: {error.Message}");
+            await Console.Error.WriteLineAsync($"nasgate: logged out on this machine only: {error.Message}", CancellationToken.None);
         }
     }
 }

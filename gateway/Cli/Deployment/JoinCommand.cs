@@ -49,7 +49,8 @@ internal sealed class JoinCommand(CommonSettings common, UpSettings up, Func<str
         if (!isService) throw ProcessImage.Replace(["up", .. up.ArgumentsOf(parse)]);
 
         await SystemdUnit.StartAsync(stop);
-        if (!parse.GetValue(common.Json)) await Console.Out.WriteLineAsync("The service nasgate runs. See nasgate machine list.");
+        if (!parse.GetValue(common.Json))
+            await Console.Out.WriteLineAsync("The service nasgate runs. See nasgate machine list.", CancellationToken.None);
         return ExitCode.Success;
     }
 

@@ -23,6 +23,7 @@ internal static class CsiControllerProcess
         }
 
         host.Add("socket", _ => CsiServer.ListenAsync(options.Socket, options.DriverName, new CsiController(api.Value), log.Factory));
-        return await host.RunAsync(_ => Console.Out.WriteLineAsync($"nasgate: ready, CSI controller on {options.Socket}"), stop);
+        return await host.RunAsync(
+            _ => Console.Out.WriteLineAsync($"nasgate: ready, CSI controller on {options.Socket}", CancellationToken.None), stop);
     }
 }

@@ -35,6 +35,7 @@ internal static class CsiNodeProcess
                 .FailsBy(registration => registration.Refused, KubeletRegistration.LogRefused);
         }
 
-        return await host.RunAsync(_ => Console.Out.WriteLineAsync($"nasgate: ready, node plugin on {driver.Socket}"), stop);
+        return await host.RunAsync(
+            _ => Console.Out.WriteLineAsync($"nasgate: ready, node plugin on {driver.Socket}", CancellationToken.None), stop);
     }
 }

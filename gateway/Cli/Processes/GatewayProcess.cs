@@ -263,7 +263,7 @@ internal sealed class GatewayProcess
         }
         else
         {
-            await Console.Out.WriteLineAsync($"nasgate: ready, gateway {_options.Id} stands by");
+            await Console.Out.WriteLineAsync($"nasgate: ready, gateway {_options.Id} stands by", CancellationToken.None);
             _host.Lifetime.Ready();
         }
 
@@ -274,7 +274,10 @@ internal sealed class GatewayProcess
 
         // Null if the volume has been lost again in the meantime.
         if (await ReadyNote.TryMakeAsync(gateway.Options, gateway.Server, gateway.Volumes, gateway.Users.Known, password) is { } note)
-            await Console.Out.WriteLineAsync($"{note}\n\n{ConsoleNote.Of(api, isFirstStart: password is not null)}");
+        {
+            await Console.Out.WriteLineAsync(
+                $"{note}\n\n{ConsoleNote.Of(api, isFirstStart: password is not null)}", CancellationToken.None);
+        }
     }
 
     // A single gateway advertises no address. It looks up its own when it is asked.

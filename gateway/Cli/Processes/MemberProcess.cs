@@ -26,7 +26,7 @@ internal static class MemberProcess
         var code = await (parts.Identity.Own.Witness
             ? RunWitnessAsync(host, options, parts, stop)
             : RunGatewayAsync(host, options, parts, isWarm: founded is not null, stop));
-        if (parts.IsRemoved) await Console.Out.WriteLineAsync($"nasgate: {parts.RemovalNote}");
+        if (parts.IsRemoved) await Console.Out.WriteLineAsync($"nasgate: {parts.RemovalNote}", CancellationToken.None);
         return code;
     }
 
@@ -35,7 +35,8 @@ internal static class MemberProcess
         var own = parts.Identity.Own;
         Log.Starting(host.Logger, "witness", options.Process.DataDirectory, $"{own.Address}:{own.Ports}");
         parts.Add(revoke: _ => { });
-        return host.RunAsync(_ => Console.Out.WriteLineAsync($"nasgate: ready, witness {own.Name} on {own.Address}"), stop);
+        return host.RunAsync(
+            _ => Console.Out.WriteLineAsync($"nasgate: ready, witness {own.Name} on {own.Address}", CancellationToken.None), stop);
     }
 
     private static Task<int> RunGatewayAsync(

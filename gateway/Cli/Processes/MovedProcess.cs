@@ -35,7 +35,7 @@ internal sealed class MovedProcess(ProcessHost host, ProcessOptions options, Mac
         var callers = host.Add("callers", () => new Callers(anywhere.Own.EndPoint(identity.Ports.EtcdClient), host.Loops, host.Logger));
         host.AddStep("change address", async stopping =>
         {
-            await Console.Out.WriteLineAsync($"nasgate: waiting for {Reason}");
+            await Console.Out.WriteLineAsync($"nasgate: waiting for {Reason}", CancellationToken.None);
             await host.Lifetime.WaitForAsync(Reason, ChangeAsync(callers.Value, stopping));
             host.Lifetime.Restart();
         });

@@ -41,7 +41,8 @@ internal static class NodeProcess
                 control.Value, id, RecordOf(options, address.Value), data, host.Loops, host.Logger));
         }
 
-        return await host.RunAsync(_ => Console.Out.WriteLineAsync($"nasgate: ready, node {id} on {address.Value}"), stop);
+        return await host.RunAsync(
+            _ => Console.Out.WriteLineAsync($"nasgate: ready, node {id} on {address.Value}", CancellationToken.None), stop);
     }
 
     private static NodeRecord RecordOf(NodeOptions options, IPEndPoint listens) => new()

@@ -48,7 +48,7 @@ internal static class SecondSiteProcess
 
         async Task AnnounceAsync(CancellationToken stopping)
         {
-            await Console.Out.WriteLineAsync(string.Join('\n', Describe(site.Value, options)));
+            await Console.Out.WriteLineAsync(string.Join('\n', Describe(site.Value, options)), CancellationToken.None);
             site.Value.Follow();
         }
     }

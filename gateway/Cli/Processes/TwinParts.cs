@@ -47,7 +47,7 @@ internal sealed class TwinParts(ProcessHost host, MachineDirectory directory, Ma
 
         var reason = $"{TwinMark.Describe(directory) ?? Yielded}: {TwinMark.Advice}";
         TwinLog.Held(host.Logger, reason);
-        await Console.Out.WriteLineAsync($"nasgate: {reason}");
+        await Console.Out.WriteLineAsync($"nasgate: {reason}", CancellationToken.None);
         await host.Lifetime.WaitForAsync($"an administrator: {reason}", Task.Delay(Timeout.Infinite, stop));
     }
 

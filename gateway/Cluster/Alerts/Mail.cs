@@ -31,13 +31,14 @@ internal static class Mail
             if (recipients.Count == 0) return;
 
             // Like our other TLS clients. A gateway without internet access could not fetch revocation lists.
-            using var client = new TolerantClient { CheckCertificateRevocation = false };
+            using var client = new SmtpClient { CheckCertificateRevocation = false };
             await client.ConnectAsync(server.Host, server.Port, security, cancellation);
             if (mail.User.Length > 0) await client.AuthenticateAsync(mail.User, mail.Password, cancellation);
-            await client.SendAsync(message, message.From.Mailboxes.First(), recipients, cancellation);
-            served.UnionWith(recipients.Select(one => one.Address).Except(client.Refusals.Keys));
+            var request = new TolerantRequest(message, recipients);
+            await client.SendAsync(request, cancellation);
+            served.UnionWith(recipients.Select(one => one.Address).Except(request.Refusals.Keys));
             await client.DisconnectAsync(quit: true, cancellation);
-            if (client.Refusals.Count > 0) throw new IOException($"{client.DescribeRefusals()}; sent to the other recipients");
+            if (request.Refusals.Count > 0) throw new IOException($"{request.DescribeRefusals()}; sent to the other recipients");
         }
         catch (SslHandshakeException error) when (error.ServerCertificate is not null)
         {
@@ -52,15 +53,16 @@ internal static class Mail
     }
 
     /// <summary>Continues after a rejected recipient.</summary>
-    private sealed class TolerantClient : SmtpClient
+    private sealed class TolerantRequest(MimeMessage message, IEnumerable<MailboxAddress> recipients)
+        : SmtpSendRequest(message, message.From.Mailboxes.First(), recipients)
     {
         public Dictionary<string, string> Refusals { get; } = [];
 
         public string DescribeRefusals() => string.Join("; ", Refusals.Select(one => $"{one.Key} was rejected ({one.Value})"));
 
-        protected override void OnRecipientNotAccepted(MimeMessage message, MailboxAddress mailbox, SmtpResponse response) =>
-            Refusals[mailbox.Address] = PlainText.Of($"{(int)response.StatusCode} {response.Response}");
+        public override void OnRecipientNotAccepted(MailboxAddress mailbox, SmtpResponse response) =>
+            Refusals[mailbox.Address] = PlainText.Of($"{(int)response.StatusCode} {response.ResponseText}");
 
-        protected override void OnNoRecipientsAccepted(MimeMessage message) => throw new IOException(DescribeRefusals());
+        public override void OnNoRecipientsAccepted() => throw new IOException(DescribeRefusals());
     }
 }

@@ -19,9 +19,9 @@ internal static class Rehearsals
     public static (ControlValues Live, JsonObject Withheld) Withhold(ControlValues values)
     {
         var discovery = DiscoveryRecord.Read(values.Find(DiscoveryRecord.Key));
-        var withheld = values.Where(key => key is ControlKeys.Backups or AddressRecord.Key or DomainRecord.Key).ToJson();
+        var withheld = values.Where(key => key is ControlKeys.Backups or ServiceAddressRecord.Key or DomainRecord.Key).ToJson();
         withheld[DiscoveryRecord.Key] = new JsonObject { ["on"] = discovery.On };
-        var live = values.Where(key => key is not (ControlKeys.Backups or AddressRecord.Key)).With(PublicValues.DomainOf(values))
+        var live = values.Where(key => key is not (ControlKeys.Backups or ServiceAddressRecord.Key)).With(PublicValues.DomainOf(values))
             .With(DiscoveryRecord.Key, ClusterJson.Write(discovery with { On = false }, ClusterJson.TypeWithDefaults<DiscoveryRecord>()));
         if (values.All.GetValueOrDefault(AdministrationRecord.Key)?.DeepClone() is not JsonObject administration) return (live, withheld);
         var destinations = new JsonObject();

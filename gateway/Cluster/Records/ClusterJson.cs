@@ -28,7 +28,7 @@ internal sealed partial class ClusterJson : JsonSerializerContext
     /// For records that people may write. Values that they leave out get the same defaults as in the configuration file. Generated
     /// code would set them to null or false, because it sets every init-only property.
     /// </summary>
-    public static JsonTypeInfo<T> TypeWithDefaults<T>() => (JsonTypeInfo<T>)Written.Options.GetTypeInfo(typeof(T));
+    public static JsonTypeInfo<T> TypeWithDefaults<T>() => Written.Options.GetTypeInfo<T>();
 
     /// <param name="source">Where the value is, for the message.</param>
     /// <exception cref="StartException">The value is something else, or from a newer version of this program.</exception>

@@ -40,7 +40,7 @@ internal static class ControlKeys
             Type = UserJson.Default.RetiredIds,
             Check = one => RetiredIds.Parse(one.Value.Json, hasUsers: true),
         },
-        new(AddressRecord.Key, Lasting) { Check = one => AddressRecords.Read(one.Value, one.Source) },
+        new(ServiceAddressRecord.Key, Lasting) { Check = one => AddressRecords.Read(one.Value, one.Source) },
         new(Backups, Lasting),
         new(Restored, Lasting),
         new(ClaimAccessRecord.Key, Lasting) { Check = one => ClaimAccessRecord.Read(one.Value, one.Source) },

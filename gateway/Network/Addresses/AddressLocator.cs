@@ -9,7 +9,7 @@ internal sealed class AddressLocator(IHostNetwork network, ILogger logger)
 {
     /// <param name="listen">The address that the gateway listens on.</param>
     /// <param name="plan">The plan so far.</param>
-    public ImmutableDictionary<IPAddress, AddressSite> Locate(AddressRecord record, IPAddress listen, AddressPlan plan)
+    public ImmutableDictionary<IPAddress, AddressSite> Locate(ServiceAddressRecord record, IPAddress listen, AddressPlan plan)
     {
         if (record.Addresses.IsEmpty) return [];
         try

@@ -8,9 +8,9 @@ namespace Gateway.Network.Addresses;
 /// <param name="Record">The addresses of the control plane.</param>
 /// <param name="Sites">Where this gateway puts each address of the record.</param>
 internal sealed record AddressPlan(
-    IReadOnlyList<ServiceAddress> Given, AddressRecord Record, ImmutableDictionary<IPAddress, AddressSite> Sites)
+    IReadOnlyList<ServiceAddress> Given, ServiceAddressRecord Record, ImmutableDictionary<IPAddress, AddressSite> Sites)
 {
-    public static AddressPlan Empty { get; } = new([], new AddressRecord(), []);
+    public static AddressPlan Empty { get; } = new([], new ServiceAddressRecord(), []);
 
     /// <inheritdoc cref="ServiceAddressOptions.Services"/>
     public IReadOnlyList<ServiceName> Services { get; init; } = [];

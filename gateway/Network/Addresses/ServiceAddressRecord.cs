@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 namespace Gateway.Network.Addresses;
 
 /// <summary>Key <c>addresses</c>: the service addresses of <c>nasgate address add</c> (ADR 38).</summary>
-internal sealed record AddressRecord
+internal sealed record ServiceAddressRecord
 {
     public const string Key = "addresses";
     public const int AddressesMax = 64;
@@ -25,7 +25,7 @@ internal sealed record AddressRecord
 
     /// <summary>Keeps the leading volume if it still exists and has no address of its own. Otherwise chooses one.</summary>
     /// <param name="volumes">All volumes, the best choice first. At least one.</param>
-    public AddressRecord WithLeaderAmong(IReadOnlyList<string> volumes)
+    public ServiceAddressRecord WithLeaderAmong(IReadOnlyList<string> volumes)
     {
         if (Addresses.TrueForAll(address => address.Volume is not null)) return this with { Leader = null };
 

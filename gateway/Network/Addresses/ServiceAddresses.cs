@@ -62,7 +62,7 @@ internal sealed class ServiceAddresses : IServiceAddress, IAsyncDisposable
     /// address that cannot be added does not keep its volume from being served (ADR 38).
     /// </summary>
     /// <param name="listen">The address that the gateway listens on now.</param>
-    public async Task FollowAsync(AddressRecord record, IPAddress listen)
+    public async Task FollowAsync(ServiceAddressRecord record, IPAddress listen)
     {
         var sites = _locator.Locate(record, listen, _plan);
         await _gate.WaitAsync();

@@ -60,7 +60,7 @@ internal sealed partial class SmbConnection
     {
         Flow.CancelAll();
         var drained = _responses.DrainAsync();
-        await Task.WhenAny(drained, Task.Delay(QuietMax, Server.Time));
+        await drained.WaitAsync(QuietMax, Server.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Abort();
         foreach (var (_, setup) in Setups) setup.Abandon();
         try

@@ -36,7 +36,7 @@ internal static class StreamNames
             else
             {
                 Rune.DecodeFromUtf8(name, out var rune, out var taken);
-                text.Append(rune.ToString());
+                text.Append(rune);
                 name = name[taken..];
             }
         }

@@ -113,7 +113,7 @@ internal sealed class WildcardPattern
         }
     }
 
-    private bool Step(Span<bool> reached, Span<bool> next, char unit, bool isLastDot)
+    private bool Step(ReadOnlySpan<bool> reached, Span<bool> next, char unit, bool isLastDot)
     {
         var isAlive = false;
         for (var place = 0; place < _pattern.Length; place++)

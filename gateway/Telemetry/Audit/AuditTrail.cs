@@ -99,7 +99,7 @@ internal sealed class AuditTrail : IAsyncDisposable
     {
         while (await _queue.Reader.WaitToReadAsync())
         {
-            await Task.WhenAny(Task.Delay(Gathering, _time), _queue.Reader.Completion);
+            await _queue.Reader.Completion.WaitAsync(Gathering, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await FlushAsync();
         }
     }

@@ -24,9 +24,9 @@ if [ "${1:-}" = --inside ]; then
   exit
 fi
 
-runtime=$(dotnet --list-runtimes | sed -n 's/^Microsoft.AspNetCore.App \(10\.[0-9.]*\) .*/\1/p' | sort -V | tail -1)
+runtime=$(dotnet --list-runtimes | sed -n 's/^Microsoft.AspNetCore.App \(11\.[0-9.]*\) .*/\1/p' | sort -V | tail -1)
 dotnet=$(dirname "$(readlink -f "$(command -v dotnet)")")
-[ -d "$dotnet/shared/Microsoft.NETCore.App/$runtime" ] || { echo "no ASP.NET Core 10 runtime below $dotnet" >&2; exit 1; }
+[ -d "$dotnet/shared/Microsoft.NETCore.App/$runtime" ] || { echo "no ASP.NET Core 11 runtime below $dotnet" >&2; exit 1; }
 mkdir -p "$1"
 
 # Another run may be making the same one.

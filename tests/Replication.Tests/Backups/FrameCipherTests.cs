@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Gateway.Replication.Backups;
+using ZstdSharp;
 
 namespace Gateway.Replication.Tests.Backups;
 
@@ -15,6 +16,20 @@ public sealed class FrameCipherTests
         var content = new byte[bytes];
         new Random(1).NextBytes(content);
         Assert.That(Open("a", Seal("a", content, 7), 7), Is.EqualTo(content));
+    }
+
+    [Test]
+    public void Frames_are_exchanged_with_the_library_of_earlier_versions([Values(0, 1, 4096, FrameCipher.ContentBytesMax)] int bytes)
+    {
+        var content = new Random(1).GetItems(Text, bytes);
+        using var compressor = new Compressor(level: 1);
+        Assert.That(content.SequenceEqual(Open("a", Encrypt(compressor.Wrap(content).ToArray()), 0)!));
+
+        // Those versions refuse a frame that does not state its exact length.
+        using var decompressor = new Decompressor();
+        var compressed = Decrypt(Seal("a", content, 0));
+        Assert.That(Decompressor.GetDecompressedSize(compressed), Is.EqualTo(bytes));
+        Assert.That(decompressor.Unwrap(compressed).SequenceEqual(content));
     }
 
     [Test]
@@ -42,7 +57,7 @@ public sealed class FrameCipherTests
     [Test]
     public void A_small_frame_cannot_ask_for_much_memory()
     {
-        using var compressor = FrameCipher.CreateCompressor();
+        using var compressor = new Compressor();
         var frame = Encrypt(compressor.Wrap(new byte[FrameCipher.ContentBytesMax + 1]).ToArray());
         var before = GC.GetAllocatedBytesForCurrentThread();
         Assert.That(Open("a", frame, 0), Is.Null);
@@ -52,7 +67,7 @@ public sealed class FrameCipherTests
     [Test]
     public void Malformed_compressed_data_under_a_valid_tag_never_throws()
     {
-        using var compressor = FrameCipher.CreateCompressor();
+        using var compressor = new Compressor();
         using var cipher = new FrameCipher(BackedUpVolume.Key, "a");
         var (random, compressed) = (new Random(2), compressor.Wrap(Text).ToArray());
         for (var round = 0; round < 5000; round++)
@@ -80,5 +95,13 @@ public sealed class FrameCipherTests
         using var gcm = new AesGcm(BackedUpVolume.Key.Derive("a"), 16);
         gcm.Encrypt(frame.AsSpan(..12), compressed, frame.AsSpan(12..^16), frame.AsSpan(^16..), new byte[8]);
         return frame;
+    }
+
+    private static byte[] Decrypt(byte[] frame)
+    {
+        var compressed = new byte[frame.Length - 12 - 16];
+        using var gcm = new AesGcm(BackedUpVolume.Key.Derive("a"), 16);
+        gcm.Decrypt(frame.AsSpan(..12), frame.AsSpan(12..^16), frame.AsSpan(^16..), compressed, new byte[8]);
+        return compressed;
     }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.Http.Json;
 using System.Text.Json;
 
 namespace Gateway.Administration.Api.Client;
@@ -21,7 +20,7 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
     {
         // In a new process, reflection takes as long as the TLS handshake, so they run side by side.
         ApiJson.Options.MakeReadOnly();
-        var prepared = Task.Run(() => ApiJson.Options.GetTypeInfo(typeof(T)), stop);
+        var prepared = Task.Run(() => ApiJson.Options.GetTypeInfo<T>(), stop);
         using var response = await OpenAsync(operation, body, stop);
         await prepared;
         return await ReadAsync<T>(response, stop);

@@ -21,7 +21,7 @@ internal static class ArchiveNames
             // Windows reads a backslash as a separator, and a colon after the first letter as a drive.
             var isDrive = letter.Value == ':' && isFirst && text.Length == 1;
             if (letter.Value is < ' ' or '\\' || isDrive) text.Append(SmbNames.ToWire(name[..1]));
-            else if (isText && !Rune.IsControl(letter) && !SmbNames.IsReserved(letter.Value)) text.Append(letter.ToString());
+            else if (isText && !Rune.IsControl(letter) && !SmbNames.IsReserved(letter.Value)) text.Append(letter);
             else foreach (var one in name[..length]) text.Append(SmbNames.Escape(one));
 
             name = name[length..];

@@ -22,7 +22,7 @@ internal sealed class SharingPatch<T>
         }
         catch (JsonException error)
         {
-            throw ApiException.Invalid(JsonMistake.Describe(error, ApiJson.Strict.GetTypeInfo(typeof(T))));
+            throw ApiException.Invalid(JsonMistake.Describe(error, ApiJson.Strict.GetTypeInfo<T>()));
         }
     }
 

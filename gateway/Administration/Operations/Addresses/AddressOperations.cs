@@ -73,11 +73,11 @@ internal sealed class AddressOperations(GatewayParts gateway)
 
     private bool IsOption(IPAddress address) => gateway.Addresses.Plan.Given.Any(given => given.Address.Equals(address));
 
-    private void RequireNew(AddressRecord record, IPAddress address)
+    private void RequireNew(ServiceAddressRecord record, IPAddress address)
     {
         if (record.Find(address) is not null || IsOption(address)) throw OperationException.AlreadyExists("address", $"{address}");
-        if (record.Addresses.Count >= AddressRecord.AddressesMax)
-            throw OperationException.LimitExceeded(AddressRecord.AddressesMax, "addresses");
+        if (record.Addresses.Count >= ServiceAddressRecord.AddressesMax)
+            throw OperationException.LimitExceeded(ServiceAddressRecord.AddressesMax, "addresses");
     }
 
     private AddressReport Describe(IPAddress address, string? volume, IReadOnlyList<string> volumes, AddressSite site)

@@ -54,7 +54,8 @@ internal sealed partial class EtcdProcess
 
         var id = await _started.Task;
         if (!Ended.IsCompleted) _ = Signal(id, Terminate);
-        if (await Task.WhenAny(Ended, Task.Delay(StopTimeout, time)) != Ended) _ = Signal(id, Kill);
+        await ((Task)Ended).WaitAsync(StopTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!Ended.IsCompleted) _ = Signal(id, Kill);
         await Ended;
     }
 

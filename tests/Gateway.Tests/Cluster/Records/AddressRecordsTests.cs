@@ -74,7 +74,7 @@ public sealed class AddressRecordsTests : IDisposable
     public void An_import_refuses_an_invalid_record(string json, string expected)
     {
         var document = ClusterDocument.Of(
-            Guid.Empty, new ControlView(new Dictionary<string, ControlValue> { [AddressRecord.Key] = new(1, json) }));
+            Guid.Empty, new ControlView(new Dictionary<string, ControlValue> { [ServiceAddressRecord.Key] = new(1, json) }));
         Assert.That(() => RecordCheck.RequireReadable(document), Throws.TypeOf<StartException>().With.Message.Contains(expected));
     }
 

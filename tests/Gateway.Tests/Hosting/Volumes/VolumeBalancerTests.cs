@@ -13,7 +13,7 @@ namespace Gateway.Tests.Hosting.Volumes;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class VolumeBalancerTests : IAsyncDisposable
 {
-    private static readonly AddressRecord Record =
+    private static readonly ServiceAddressRecord Record =
         new() { Addresses = [new("10.0.0.50"), new("10.0.0.51", "a"), new("10.0.0.52", "b")], Leader = "files" };
 
     private AddressPlan _plan =

@@ -63,7 +63,7 @@ public sealed class VolumePlacesTests
     [TestCase("standby", true)]
     public void A_volume_is_at_the_address_of_the_cluster_and_is_waited_for_there(string roleForLeader, bool isRefused)
     {
-        var plan = AddressPlan.Empty with { Record = new AddressRecord { Addresses = [new("10.0.0.50")], Leader = "first" } };
+        var plan = AddressPlan.Empty with { Record = new ServiceAddressRecord { Addresses = [new("10.0.0.50")], Leader = "first" } };
         var places = new VolumePlaces(Options, _ => Volume(roleForLeader, null, null), new WarningLog()) { Plan = () => plan };
         var volume = Volume("standby", "gw2", "10.0.0.2:2049") with { EpochAge = TimeSpan.FromHours(1) };
         Assert.That(places.Of(volume)?.ToString(), Is.EqualTo("10.0.0.50:2049"));

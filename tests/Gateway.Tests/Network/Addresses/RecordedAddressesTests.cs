@@ -10,7 +10,7 @@ namespace Gateway.Tests.Network.Addresses;
 public sealed class RecordedAddressesTests : TreeFixture
 {
     private static readonly IPAddress Address = IPAddress.Parse("10.0.0.50");
-    private static readonly AddressRecord Record = new() { Addresses = [new("10.0.0.50")], Leader = "files" };
+    private static readonly ServiceAddressRecord Record = new() { Addresses = [new("10.0.0.50")], Leader = "files" };
 
     private MemoryNetwork _network = null!;
     private ServiceAddresses _addresses = null!;
@@ -40,7 +40,7 @@ public sealed class RecordedAddressesTests : TreeFixture
         Assert.That(_network.Has(held), Is.False);
         await _addresses.TakeAsync("more", default);
         Assert.That(_addresses.Held, Has.Count.EqualTo(1));
-        await FollowAsync(new AddressRecord());
+        await FollowAsync(new ServiceAddressRecord());
         Assert.That(_addresses.Held, Is.Empty);
 
         await _addresses.ReleaseAsync("files", default);
@@ -87,5 +87,5 @@ public sealed class RecordedAddressesTests : TreeFixture
         Assert.That(_network.Puts, Is.Zero);
     }
 
-    private Task FollowAsync(AddressRecord record) => _addresses.FollowAsync(record, IPAddress.Any);
+    private Task FollowAsync(ServiceAddressRecord record) => _addresses.FollowAsync(record, IPAddress.Any);
 }
