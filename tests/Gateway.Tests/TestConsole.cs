@@ -63,5 +63,7 @@ public sealed class TestConsole
         public override void Write(string? value) => target().Write(value);
 
         public override void WriteLine(string? value) => target().WriteLine(value);
+
+        public override void WriteLine(ReadOnlySpan<char> buffer) => target().WriteLine(buffer.ToString());
     }
 }

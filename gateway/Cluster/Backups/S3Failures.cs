@@ -104,7 +104,8 @@ internal sealed class S3Failures(S3Place place)
     };
 
     private BackupException ExplainTls(AuthenticationException error) => Refused(
-        error.Message.Contains("certificate", StringComparison.OrdinalIgnoreCase)
+        error.GetBaseException() is AuthenticationException cause
+        && cause.Message.Contains("certificate", StringComparison.OrdinalIgnoreCase)
             ? $"the certificate of {Server} is not trusted: check its name and dates, and install its authority on this machine"
             : $"cannot agree on TLS with {Server}: check whether the endpoint begins with http or https");
 
