@@ -31,7 +31,8 @@ upgrade_tool() {
 
 remove_tool() {
   kill "$tool_process" && wait "$tool_process"
-  dotnet_tool uninstall && [ -z "$(find "$tool" -type f)" ] && ls "$tool_data/node1/volumes"
+  # The SDK keeps its own lock files.
+  dotnet_tool uninstall && [ -z "$(find "$tool" -type f ! -path '*/.store/.locks/*')" ] && ls "$tool_data/node1/volumes"
 }
 
 test_tool() { # test_tool OLD_OR_NEW: what is installed first
