@@ -43,14 +43,15 @@ internal sealed class Administrator(Site site, int seed)
     }
 
     /// <summary>Repeats a command until it succeeds and its JSON is as wanted.</summary>
+    /// <param name="on">Null for any machine.</param>
     /// <exception cref="FindingException">That does not happen.</exception>
-    public async Task<JsonElement> AwaitAsync(string what, string[] arguments, Func<JsonElement, bool> holds)
+    public async Task<JsonElement> AwaitAsync(string what, string[] arguments, Func<JsonElement, bool> holds, Machine? on = null)
     {
         var (last, answer) = ("", default(JsonElement));
         var held = await Poll.UntilAsync(
             async () =>
             {
-                var machine = AnyMachine();
+                var machine = on ?? AnyMachine();
                 var (json, output) = await site.Lab.TryAskAsync(machine.Number, arguments);
                 last = $"'{string.Join(' ', arguments)}' on {machine}: {output}";
                 return json is not null && holds(answer = json.Value);
@@ -75,6 +76,15 @@ internal sealed class Administrator(Site site, int seed)
             && machines.Values.All(one => one.GetProperty("isUp").GetBoolean() && one.GetProperty("state").GetString() == "member")
             && machines.Values.SelectMany(one => one.GetProperty("copies").EnumerateArray()).All(copy => copy.GetProperty("state").GetString() == "caughtUp");
     });
+
+    /// <summary>Asks every machine, because a gateway knows its own version before the others do.</summary>
+    public async Task AwaitOneVersionAsync()
+    {
+        foreach (var machine in DataMachines) await AwaitAsync("all processes have one version", ["status"], HasOneVersion, machine);
+
+        static bool HasOneVersion(JsonElement status) =>
+            status.GetProperty("processes").EnumerateArray().DistinctBy(process => process.GetProperty("format").GetInt32()).Count() == 1;
+    }
 
     public Task AwaitOfflineAsync(Machine machine) =>
         AwaitListAsync($"{machine} is offline", list => !MachinesOf(list)[machine.Name].GetProperty("isUp").GetBoolean());

@@ -85,6 +85,9 @@ internal sealed class MemberSteps(ClusterLife life)
             await life.Office.GoOnAsync();
             if (!machine.IsWitness) upgraded = machine;
         }
+
+        // After the power cut, the older gateway of the last machine stays announced until its lease ends.
+        await Administrator.AwaitOneVersionAsync();
     }
 
     // The last machine may lack the writes of the last moments, so there are none.
