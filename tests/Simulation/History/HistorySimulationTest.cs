@@ -43,6 +43,7 @@ public sealed class HistorySimulationTest
     [TestCase(65)]
     [TestCase(434)]
     [TestCase(767)]
+    [TestCase(788856860)]
     public void A_pruned_second_may_come_by_again_after_a_step_back(int seed) => Check(HistoryRange.Run(seed, 1));
 
     [TestCase(2)]

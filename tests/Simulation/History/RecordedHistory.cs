@@ -40,8 +40,9 @@ internal sealed record RecordedHistory(
     /// The clock went back, and <paramref name="second"/> is where the last second lies by the new clock. If it came by before, that
     /// moment has been pruned.
     /// </summary>
-    public RecordedHistory RepeatLastSecond(long second) =>
-        Seconds.TryGetValue(LastSecond, out var last) ? this with { Seconds = Seconds.SetItem(second, last) } : this;
+    /// <param name="former">The account from before the step.</param>
+    public RecordedHistory RepeatLastSecond(long second, RecordedHistory former) =>
+        former.Seconds.TryGetValue(former.LastSecond, out var last) ? this with { Seconds = Seconds.SetItem(second, last) } : this;
 
     /// <summary>To be called after each change of rows with a history.</summary>
     /// <param name="second">In which the change was made.</param>

@@ -64,15 +64,24 @@ internal sealed class VolumeOwner : IVolumeStore
         if (_flow.Open.Changes == 0 || _rule != WrongRule.SecondOfBatch) _now = RecordClock.Now(_clock);
         var last = _flow.ClockNanoseconds;
         _context.Fill(_flow.Open);
-        var before = Moment.FindPresent(_context);
+        var (before, former) = (Moment.FindPresent(_context), _journal.History);
         Moment.TryFindBefore(_context, _clock.Second, out var earlier);
         _context.Begin(mutation, last, _rule == WrongRule.ClockNeverBack ? Math.Max(last, _now) : _now, isFull: false);
         _flow.ClockNanoseconds = _context.ClockNanoseconds;
-        if (Moment.FindPresent(_context) != before) RecordMoment(before, earlier);
+        var hasBegunMoment = Moment.FindPresent(_context) != before;
+        if (hasBegunMoment)
+        {
+            RecordMove(before, earlier, former);
+            _journal.History = _journal.History.Record(_clock.Second, _clock.Elapsed, _context);
+        }
+
         if (_flow.ClockNanoseconds - RecordClock.Now(_clock) > RecordClock.HoldMax && _rule != WrongRule.SecondOfBatch)
             throw new ViolationException("H8: a change gets a time from a clock that was ahead");
 
         mutation.Execute(_context);
+
+        // While the record clock stands still after a short step back, it is the first change that begins the moment.
+        if (!hasBegunMoment && Moment.FindPresent(_context) != before) RecordMove(before, earlier, former);
         _context.End();
         if (mutation is EntryMutation entry) _flow.AppendBehind(entry);
     }
@@ -137,12 +146,11 @@ internal sealed class VolumeOwner : IVolumeStore
         _slices.ReadSliceAsync(slice, offset, destination, cancellation);
 
     // After a step back, the last moment may get a row at an earlier second too. It must not replace a row that was there.
-    private void RecordMoment(Moment last, Moment earlier)
+    private void RecordMove(Moment last, Moment earlier, RecordedHistory former)
     {
         var isMoved = Moment.TryFindBefore(_context, _clock.Second, out var moved)
             && moved.Number == last.Number && moved.Second > earlier.Second && moved.Second < last.Second;
-        if (isMoved) _journal.History = _journal.History.RepeatLastSecond(moved.Second);
-        _journal.History = _journal.History.Record(_clock.Second, _clock.Elapsed, _context);
+        if (isMoved) _journal.History = _journal.History.RepeatLastSecond(moved.Second, former);
     }
 
     // Without any old value.
