@@ -34,7 +34,7 @@ jobs:
         with:
           dotnet-version: 11.0.x
       - uses: azure/setup-helm@v4
-      # ./test installs the S3 servers with it.
+      # ./test installs the S3 servers and Node.js with it.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -57,6 +57,17 @@ need_helm() {
   step install-helm micromamba create -y -q -p "$root/artifacts/helm" -c conda-forge kubernetes-helm || true
 }
 
+has_node() { [ "$(node -p 'parseInt(process.versions.node) >= 26' 2>/dev/null)" = true ]; }
+
+# Debian's Node.js is too old for the console.
+need_node() {
+  has_node && return 0
+  PATH=$root/artifacts/node/bin:$PATH
+  has_node && return 0
+  command -v micromamba >/dev/null || return 1
+  step install-node micromamba create -y -q -p "$root/artifacts/node" --override-channels -c conda-forge nodejs=26
+}
+
 # Debian has neither MinIO nor Garage. Without them the tests of backups in S3 are skipped, and fail in CI.
 need_s3_servers() {
   local PATH=$PATH:$root/artifacts/s3/bin

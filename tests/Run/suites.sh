@@ -177,7 +177,7 @@ domain_browser() {
 
 # The types and the linter of the console, and that the committed bundle is made from its sources.
 console() {
-  command -v npm >/dev/null || need_packages npm || { fail console "npm is missing"; return; }
+  need_node || { fail console "it needs Node.js 26, or micromamba to install that"; return; }
   step console sh -ec 'cd console; npm ci --ignore-scripts --no-audit; npm run check; rm -rf ../artifacts/console
     npm run build ../artifacts/console; diff -rq ../artifacts/console ../gateway/Administration/Api/Console'
 }
