@@ -20,6 +20,14 @@ own, crowded = share / name, pathlib.Path(sys.argv[5])
 HOLDER_GROUPS = [4711]
 
 
+def is_stopped():
+    return (work / 'go.stop').exists()
+
+
+def rounds_of(label):
+    return int((work / label).read_text()) if (work / label).exists() else 0
+
+
 def count(_, mount=share):
     with open(mount / 'count', 'r+b', buffering=0) as file:
         fcntl.lockf(file, fcntl.LOCK_EX, 1)
@@ -36,9 +44,12 @@ def count(_, mount=share):
 
 def count_crowded(number):
     count(number, crowded)
-    # Linux passes a lock to its own waiting process at once. Without a pause, these two could keep it from all others.
-    if number % 10 == 0:
-        time.sleep(0.5)
+    # Linux passes a lock to its own waiting process at once, so these two could keep it from all others. A pause of a fixed length would
+    # not do: on a busy machine it ends before the round of the other one.
+    if number % 3 == 0:
+        before = rounds_of('first')
+        while rounds_of('first') == before and not is_stopped():
+            time.sleep(0.03)
 
 
 def rename(number):
@@ -82,7 +93,7 @@ def repeat(label, step):
     number = 0
     if step is keep:
         hold()
-    while not (work / 'go.stop').exists():
+    while not is_stopped():
         number += 1
         step(number)
         (work / f'{label}.new').write_text(str(number))
@@ -109,7 +120,7 @@ def run():
 
 
 def compare():
-    numbers = [str(number + 1) for number in range(int((work / 'renamed').read_text()))]
+    numbers = [str(number + 1) for number in range(rounds_of('renamed'))]
     assert sorted(os.listdir(own)) == sorted(numbers), 'files are missing, or too many'
     for number in numbers:
         assert (own / number).read_text() == number, f'{number} differs'
