@@ -120,7 +120,7 @@ def run():
 
 
 def compare():
-    numbers = [str(number + 1) for number in range(rounds_of('renamed'))]
+    numbers = [str(number + 1) for number in range(int((work / 'renamed').read_text()))]
     assert sorted(os.listdir(own)) == sorted(numbers), 'files are missing, or too many'
     for number in numbers:
         assert (own / number).read_text() == number, f'{number} differs'
