@@ -95,6 +95,17 @@ internal sealed class TestCluster : IAsyncDisposable
         return (written.Slice, data);
     }
 
+    /// <summary>
+    /// Writes a slice and waits until all nodes have flushed it. Write one more before a test damages it on a stopped node: at
+    /// start, a node takes bad data in its last flush for a torn write, and a slow node puts several slices into one flush.
+    /// </summary>
+    public static async Task<(SliceRef Slice, byte[] Bytes)> WriteToAllAsync(VolumeHost host, int bytes, int seed)
+    {
+        var written = await WriteAsync(host.Store, bytes, seed);
+        await UntilAsync(async () => (await host.VerifyAsync([written.Slice], default)).Clean, "all nodes have the slice");
+        return written;
+    }
+
     public static async Task CheckAsync(IVolumeStore store, SliceRef slice, byte[] bytes)
     {
         var read = new byte[bytes.Length];

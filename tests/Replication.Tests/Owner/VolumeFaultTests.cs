@@ -170,9 +170,8 @@ public sealed class VolumeFaultTests : IAsyncDisposable
     public async Task A_slice_damaged_on_every_node_is_named_and_can_be_removed()
     {
         var host = await _cluster.OpenAsync(options => options with { DiscardDelay = TimeSpan.FromMilliseconds(10) });
-        var (lost, bytes) = await TestCluster.WriteAsync(host.Store, 300_000, 1);
-        var (kept, keptBytes) = await TestCluster.WriteAsync(host.Store, 300_000, 2);
-        await TestCluster.UntilAsync(() => host.Status.Nodes.All(node => node.SliceCount == 2), "all nodes have both");
+        var (lost, bytes) = await TestCluster.WriteToAllAsync(host, 300_000, 1);
+        var (kept, keptBytes) = await TestCluster.WriteToAllAsync(host, 300_000, 2);
         await host.StopAsync();
         for (var node = 0; node < 3; node++)
         {

@@ -223,7 +223,7 @@ public sealed class VolumeHostTests : IAsyncDisposable
     {
         var host = await _cluster.OpenAsync();
         var written = new List<(SliceRef Slice, byte[] Bytes)>();
-        for (var seed = 0; seed < 6; seed++) written.Add(await TestCluster.WriteAsync(host.Store, 300_000, seed));
+        for (var seed = 0; seed < 6; seed++) written.Add(await TestCluster.WriteToAllAsync(host, 300_000, seed));
         await host.StopAsync();
         await _cluster[0].StopAsync();
         NodeFiles.FlipInside(_cluster[0].DataDirectory, written[3].Bytes.AsSpan(100_000, 64));

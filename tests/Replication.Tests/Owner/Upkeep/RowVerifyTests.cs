@@ -39,6 +39,7 @@ public sealed class RowVerifyTests : IAsyncDisposable
     {
         var host = await WriteAsync();
         Assert.That(await host.CheckpointAsync());
+        await TestCluster.UntilAsync(async () => (await host.VerifyAsync(null, default)).Clean, "all nodes have the checkpoint");
         Flip("slices-*");
 
         var verified = await host.VerifyAsync([], Only("small"), default);
