@@ -49,12 +49,19 @@ need_sdk() {
   return 1
 }
 
-# Debian has no helm. A failed installation shows in the tests that need it.
+# install_from_conda NAME PACKAGE...: into artifacts/NAME, from conda-forge alone. Fails without micromamba.
+install_from_conda() {
+  local name=$1
+  shift
+  command -v micromamba >/dev/null || return 1
+  step "install-$name" micromamba create -y -q -p "$root/artifacts/$name" --override-channels -c conda-forge "$@"
+}
+
+# Debian has no helm.
 need_helm() {
   PATH=$PATH:$root/artifacts/helm/bin
   command -v helm >/dev/null && return 0
-  command -v micromamba >/dev/null || return 1
-  step install-helm micromamba create -y -q -p "$root/artifacts/helm" -c conda-forge kubernetes-helm || true
+  install_from_conda helm kubernetes-helm
 }
 
 has_node() { [ "$(node -p 'parseInt(process.versions.node) >= 26' 2>/dev/null)" = true ]; }
@@ -64,16 +71,14 @@ need_node() {
   has_node && return 0
   PATH=$root/artifacts/node/bin:$PATH
   has_node && return 0
-  command -v micromamba >/dev/null || return 1
-  step install-node micromamba create -y -q -p "$root/artifacts/node" --override-channels -c conda-forge nodejs=26
+  install_from_conda node nodejs=26
 }
 
 # Debian has neither MinIO nor Garage. Without them the tests of backups in S3 are skipped, and fail in CI.
 need_s3_servers() {
   local PATH=$PATH:$root/artifacts/s3/bin
   command -v minio >/dev/null && command -v garage >/dev/null && return 0
-  command -v micromamba >/dev/null || return 0
-  step install-s3-servers micromamba create -y -q -p "$root/artifacts/s3" --override-channels -c conda-forge minio-server garage || true
+  install_from_conda s3 minio-server garage || true
 }
 
 # The tests compare imports with this program. Its package would start an NFS server on the port of the gateway, so it is only unpacked.

@@ -198,7 +198,7 @@ containers() {
 
 # helm lint, and what the chart renders.
 chart() {
-  need_helm || { fail chart "neither helm nor micromamba is here"; return; }
+  need_helm || { fail chart "it needs helm, or micromamba to install that"; return; }
   suite Containers "FullyQualifiedName~.ChartTests." chart
 }
 

@@ -61,7 +61,7 @@ install_packages() {
   DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 install -y -q --no-install-recommends --no-upgrade \
     containerd runc containernetworking-plugins iptables conntrack iproute2 procps openssl catatonit user-mode-linux kmod e2fsprogs
   mkdir -p /lib/modules && ln -sfn "/usr/lib/uml/modules/$(uml_release)" "/lib/modules/$(uml_release)" && depmod "$(uml_release)"
-  [ -x "$K8S_WORK/tools/bin/kubelet" ] || micromamba create -y -q -p "$K8S_WORK/tools" -c conda-forge \
+  [ -x "$K8S_WORK/tools/bin/kubelet" ] || micromamba create -y -q -p "$K8S_WORK/tools" --override-channels -c conda-forge \
     kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 kubernetes-helm etcd coredns
   # The kernel of the guest has no NAT for nftables.
   mkdir -p "$K8S_WORK/iptables"
