@@ -18,6 +18,7 @@ internal sealed class MemorySequencer
     private readonly TimeProvider _time;
     private readonly MemoryHistory _history = new();
     private RowTreeState _published = RowTreeState.Empty;
+    private volatile RowTreeState? _held;
     private long _clock;
 
     public MemorySequencer(MemorySlices slices, TimeProvider time)
@@ -35,7 +36,10 @@ internal sealed class MemorySequencer
 
     public int OpenSnapshots => _snapshots.Open;
 
-    public IRowSnapshot OpenSnapshot() => new MemorySnapshot(_snapshots, Volatile.Read(ref _published));
+    public IRowSnapshot OpenSnapshot() => new MemorySnapshot(_snapshots, _held ?? Volatile.Read(ref _published));
+
+    /// <summary>While this is on, snapshots show the rows as they were when it was switched on.</summary>
+    public void HoldRows(bool isOn) => _held = isOn ? Volatile.Read(ref _published) : null;
 
     public IRowView? OpenHistory(in Moment moment) => Volatile.Read(ref _published).OpenHistory(_snapshots, moment);
 

@@ -14,6 +14,7 @@ public sealed class MemoryVolumeStore : IVolumeStore
 {
     private readonly MemorySequencer _sequencer;
     private readonly TimeProvider _time;
+    private volatile TaskCompletionSource? _commit;
 
     public MemoryVolumeStore(TimeProvider? time = null)
     {
@@ -63,6 +64,19 @@ public sealed class MemoryVolumeStore : IVolumeStore
     /// <summary>The same after a forced recovery that has lost no change.</summary>
     public void StartNextEra() => _sequencer.StartNextEpoch(Quorum.RecoveryEra.Next(Epoch));
 
+    /// <summary>Until <see cref="ReleaseCommits"/>, mutations run, but they are not answered and snapshots do not show them.</summary>
+    public void HoldCommits()
+    {
+        _sequencer.HoldRows(true);
+        _commit = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
+    public void ReleaseCommits()
+    {
+        _sequencer.HoldRows(false);
+        Interlocked.Exchange(ref _commit, null)?.SetResult();
+    }
+
     public async ValueTask<StoreOutcome> ExecuteAsync(Mutation mutation, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(mutation);
@@ -70,6 +84,7 @@ public sealed class MemoryVolumeStore : IVolumeStore
         if (interference is { AfterEffect: false, Outcome: not StoreOutcome.Ok }) return interference.Outcome;
         cancellation.ThrowIfCancellationRequested();
         var outcome = _sequencer.Execute(mutation);
+        if (_commit is { } commit) await commit.Task;
         if (interference is { AnswerDelay.Ticks: > 0 }) await Task.Delay(interference.AnswerDelay, _time, CancellationToken.None);
         return outcome == StoreOutcome.Ok && interference is not null ? interference.Outcome : outcome;
     }

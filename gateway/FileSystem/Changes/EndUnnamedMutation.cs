@@ -16,7 +16,7 @@ internal sealed class EndUnnamedMutation(VolumeContext volume, InodeId id) : Tre
         if (InodeRows.TryGet(context, id, out var inode)
             && (inode.Flags & InodeFlags.IsUnnamed) != 0
             && !(inode.IsDirectory && (inode.Entries > 0 || context.TryGet(RowKeys.RestoreJob, out _)))
-            && !Volume.Opens.IsOpen(id))
+            && TryBeginRemoval(id))
         {
             Destroy(context, id.Number, inode);
         }

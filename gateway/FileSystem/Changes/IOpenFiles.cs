@@ -8,6 +8,9 @@ internal interface IOpenFiles
     /// <summary>The number of opens. While it is 0, there is nothing to yield.</summary>
     int Count { get; }
 
+    /// <summary>A mutation adds an inode here before it calls <see cref="IsOpen"/> to decide whether to remove it.</summary>
+    PendingRemovals Removals { get; }
+
     /// <summary>True while a file or one of its streams is open: it then outlives its last name.</summary>
     bool IsOpen(InodeId file);
 
@@ -25,6 +28,9 @@ internal interface IOpenFiles
 
     /// <summary>The same before an operation without an open removes or replaces a name.</summary>
     ValueTask YieldNameAsync(InodeId directory, byte[] name, CancellationToken cancellation);
+
+    /// <summary>Call after a file has lost a name: takes all caching of it, without waiting for acknowledgements.</summary>
+    ValueTask BreakFileAsync(InodeId file);
 
     /// <summary>Breaks the leases on a directory whose entries an operation without an open changes.</summary>
     void BreakDirectory(InodeId directory);

@@ -38,9 +38,9 @@ internal sealed class MutationRunner(
             return new ChangeResult { Status = await redirect(mutation) ? FileStatus.Stale : StoreStatus.Of(outcome) };
         }
 
+        if (mutation.RemovalNumber != 0) volume.Opens.Removals.NoteCommitted(mutation.RemovalNumber);
         foreach (var file in mutation.Destroyed) dropBuffers(file);
-        if (volume.Opens.Count != 0 && !mutation.Caller.IsTrusted && mutation.Result.Status == FileStatus.Ok)
-            BreakListings(mutation.Result);
+        if (volume.Opens.Count != 0 && mutation.Result.Status == FileStatus.Ok) await BreakCachesAsync(mutation);
 
         // If the last open was closed before the mutation was committed, it could not remove the inode.
         if (mutation.Unnamed is { } unnamed) await EndUnnamedAsync(unnamed);
@@ -98,6 +98,15 @@ internal sealed class MutationRunner(
 
             if (found < UnnamedPerRound) return;
         }
+    }
+
+    private async ValueTask BreakCachesAsync(TreeMutation mutation)
+    {
+        if (!mutation.Caller.IsTrusted) BreakListings(mutation.Result);
+
+        // While Linux may cache a file, it does not look its name up again. Its lease may also date from during the commit.
+        if (mutation.Unlinked is { } unlinked) await volume.Opens.BreakFileAsync(unlinked);
+        if (mutation.Moved is { } moved) await volume.Opens.BreakFileAsync(moved);
     }
 
     /// <summary>

@@ -22,6 +22,9 @@ internal sealed class RemoveDetachedMutation(VolumeContext volume, InodeId direc
     /// <summary>The files and streams that the last run has removed.</summary>
     public IReadOnlyList<ulong> Destroyed { get; private set; } = [];
 
+    /// <summary>The last number that it got from <see cref="PendingRemovals"/>.</summary>
+    public long RemovalNumber { get; private set; }
+
     public override bool FreesSpace => true;
 
     public override void Execute(MutationContext context)
@@ -60,7 +63,9 @@ internal sealed class RemoveDetachedMutation(VolumeContext volume, InodeId direc
         }
 
         var bytes = Tombstone.Put(context, number, inode, directory.Number, [], []);
-        if (inode.IsDirectory || volume.Opens.IsOpen(new InodeId(number, inode.Generation))) UnnamedInodes.Keep(context, number, ref inode);
+        var id = new InodeId(number, inode.Generation);
+        RemovalNumber = volume.Opens.Removals.Add(id);
+        if (inode.IsDirectory || volume.Opens.IsOpen(id)) UnnamedInodes.Keep(context, number, ref inode);
         else removal.Remove(number, ref inode);
         return bytes;
     }

@@ -174,6 +174,7 @@ internal sealed class RenameMutation(
         _moved.Touch(context.ClockNanoseconds, KeepsDeclared);
         InodeRows.Put(context, _link.Inode, _moved);
         var id = new InodeId(_link.Inode, _moved.Generation);
+        if (!Caller.IsTrusted) Moved = id;
         Volume.Opens.RecordMove(context, id, (from, fromName), (to, toName));
         if (isListChanged) NotifyChange(context, id, _moved, ChangedParts.Security);
         PutChanged(context, to, ref _to, toBefore);

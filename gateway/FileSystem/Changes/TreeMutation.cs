@@ -31,6 +31,15 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     /// <summary>An inode that lost its last name while it was open.</summary>
     public InodeId? Unnamed { get; private set; }
 
+    /// <summary>An inode that lost a name to another inode, or by an operation without an open.</summary>
+    public InodeId? Unlinked { get; private set; }
+
+    /// <summary>An inode that was renamed without an open.</summary>
+    public InodeId? Moved { get; protected set; }
+
+    /// <summary>The last number that the change got from <see cref="PendingRemovals"/>; 0 for none.</summary>
+    public long RemovalNumber { get; private set; }
+
     /// <summary>The sequence number of the change among the notifications; 0 when there is no listener.</summary>
     public ulong SequenceNumber { get; private set; }
 
@@ -146,6 +155,8 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     protected void DropLink(
         MutationContext context, ulong number, ref Inode inode, ulong directory, ReadOnlySpan<byte> name, bool isReplaced)
     {
+        var id = new InodeId(number, inode.Generation);
+        if (isReplaced || !caller.IsTrusted) Unlinked = id;
         inode.Links--;
         if (!inode.IsDirectory && inode.Links > 0)
         {
@@ -156,8 +167,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         }
 
         SaveTombstone(context, number, inode, directory, name, isReplaced);
-        var id = new InodeId(number, inode.Generation);
-        if (volume.Opens.IsOpen(id))
+        if (!TryBeginRemoval(id))
         {
             Unnamed = id;
             inode.Touch(context.ClockNanoseconds);
@@ -166,6 +176,13 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         }
 
         Destroy(context, number, inode);
+    }
+
+    /// <summary>False if the inode is open. Either way, new opens of it wait for the commit.</summary>
+    protected bool TryBeginRemoval(InodeId id)
+    {
+        RemovalNumber = volume.Opens.Removals.Add(id);
+        return !volume.Opens.IsOpen(id);
     }
 
     /// <summary>Saves the tombstone and the quota of an inode that has lost its last name.</summary>

@@ -22,6 +22,7 @@ internal sealed class DetachedTrees(IVolumeStore store, VolumeContext volume, Wr
             {
                 if (stopping.IsCancellationRequested) return;
                 if (await store.ExecuteAsync(removal, CancellationToken.None) != StoreOutcome.Ok) return;
+                volume.Opens.Removals.NoteCommitted(removal.RemovalNumber);
                 foreach (var file in removal.Destroyed) writeBack.Forget(file);
             }
             while (!removal.Done);

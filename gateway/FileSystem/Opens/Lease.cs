@@ -25,9 +25,10 @@ public sealed class Lease
     private volatile int _persistentOpens;
     private bool _changed;
 
-    internal Lease(OpenedContent content, Guid client, in CachingRequest request, LeaseState granted)
+    internal Lease(OpenedContent content, LeaseName name, Guid client, in CachingRequest request, LeaseState granted)
     {
         Content = content;
+        Name = name;
         Client = client;
         Key = request.Key;
         Version = request.Version;
@@ -37,9 +38,10 @@ public sealed class Lease
     }
 
     /// <summary>Restores a lease of an earlier epoch. Its client may know of a change that was not recorded.</summary>
-    internal Lease(OpenedContent content, Guid client, Guid key, LeaseRecord record)
+    internal Lease(OpenedContent content, OpenedName name, Guid client, Guid key, LeaseRecord record)
     {
         Content = content;
+        Name = new LeaseName(name, null);
         Client = client;
         Key = key;
         Version = record.LeaseVersion;
@@ -70,6 +72,8 @@ public sealed class Lease
     internal LeaseView View => new(State, Epoch);
 
     internal OpenedContent Content { get; }
+
+    internal LeaseName Name { get; }
 
     /// <summary>A persistent or saved open has the lease, so its state is a row.</summary>
     internal bool IsRecorded => _persistentOpens != 0;

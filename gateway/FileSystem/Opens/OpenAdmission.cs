@@ -10,6 +10,10 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
     public async ValueTask<Admission> EnterAsync(
         InodeAttributes file, InodeId content, Place place, AccessMask granted)
     {
+        // Linux may give the open up when it sees another file id. It would leave the new file empty.
+        if (OpenRights.Overwrites(request.Disposition) && FindOtherLease(content) is not null)
+            return Admission.Refused(FileStatus.InvalidArgument);
+
         if (SharingRules.Accessed(granted) is var accessed and not ShareAccess.None)
             await table.Leased.YieldAsync(content, accessed, SharingRules.Denied(request.Share));
         var breaks = new BreakList();
@@ -55,7 +59,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         }
         else
         {
-            lease = new Lease(content, request.Client, asked, granted);
+            lease = new Lease(content, LeaseName.Of(open, request), request.Client, asked, granted);
             if (!open.Table.TryRemember(lease)) return;
             content.Leases.Add(lease);
         }
@@ -91,7 +95,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         }
 
         // Check this first, so that a refused request breaks nothing.
-        if (!MayUseKey(inode)) return Admission.Refused(FileStatus.InvalidArgument);
+        if (!MayUseKey(entry, inode, place)) return Admission.Refused(FileStatus.InvalidArgument);
 
         var contender = new Contender
         {
@@ -132,10 +136,16 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
                 || table.Leased.Table.Conflicts(inode, accessed, SharingRules.Denied(request.Share)));
     }
 
-    private bool MayUseKey(InodeId inode) =>
-        request.Caching.Level != OplockLevel.Lease
-        || table.FindLease(request.Client, request.Caching.Key) is not { } known
-        || known.Content.Inode == inode;
+    /// <summary>A key belongs to a name (MS-SMB2 3.3.5.9.8). Another file that has got the name is opened without a lease.</summary>
+    private bool MayUseKey(OpenedFile file, InodeId inode, Place place) =>
+        FindOtherLease(inode) is not { } other || (other.Content.File != file && other.Name.Matches(request, place));
+
+    /// <summary>The lease that the client has on other content under the requested key.</summary>
+    private Lease? FindOtherLease(InodeId content) =>
+        request.Caching.Level == OplockLevel.Lease && table.FindLease(request.Client, request.Caching.Key) is { } known
+        && known.Content.Inode != content
+            ? known
+            : null;
 }
 
 /// <summary>An open, a refusal, or a task to wait for. All null: retry.</summary>

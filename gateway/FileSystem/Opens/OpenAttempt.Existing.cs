@@ -23,11 +23,7 @@ internal sealed partial class OpenAttempt
         var entered = await EnterAsync(file, content.Inode, place, granted);
         if (entered.Open is not { } open) return StepOf(entered);
 
-        if (!IsThere(open, place))
-        {
-            open.Closing.Revoke();
-            return Step.Again;
-        }
+        if (table.Removals.Contains(open.File) || !IsThere(open, place)) return await LeaveAsync(open);
 
         var action = OpenAction.Opened;
         if (overwrites)
@@ -42,6 +38,18 @@ internal sealed partial class OpenAttempt
         if (status == FileStatus.Ok && open.Content.File.IsChanged)
             status = StoreStatus.Of(await table.RecordAsync(open.Content.File));
         return await FinishAsync(open, action, maximal, status, cancellation);
+    }
+
+    /// <summary>The file has lost its name, or does so with the next commit.</summary>
+    private async ValueTask<Step> LeaveAsync(Open open)
+    {
+        open.Closing.Revoke();
+        var status = await table.Removals.WaitAsync(open.File);
+        if (status != FileStatus.Ok) return new OpenResult(status);
+
+        // The removal may have kept the file for this open.
+        await table.Tree.Mutations.EndUnnamedAsync(open.File);
+        return Step.Again;
     }
 
     private bool HasParentKey(InodeId content, Place place) =>

@@ -92,17 +92,10 @@ public sealed partial class OpenTable
     /// <summary>Takes all caching from all clients, without waiting for acknowledgements.</summary>
     internal async Task BreakAllAsync()
     {
-        foreach (var entry in _files.Values)
-        {
-            var breaks = new BreakList();
-            lock (entry.Sync)
-            {
-                foreach (var content in entry.Contents) Break(content, null, LeaseState.All, LeaseState.None, breaks);
-            }
-
-            await breaks.SendAsync();
-        }
+        foreach (var entry in _files.Values) await BreakAllAsync(entry);
     }
+
+    ValueTask IOpenFiles.BreakFileAsync(InodeId file) => Find(file) is { } entry ? BreakAllAsync(entry) : ValueTask.CompletedTask;
 
     void IOpenFiles.BreakDirectory(InodeId directory) => BreakDirectory(directory, null);
 
@@ -110,6 +103,17 @@ public sealed partial class OpenTable
     {
         if (Count != 0 && Names.FindDirectoryOf(inode) is { } number && _files.TryGetValue(number, out var directory))
             BreakDirectory(directory.Inode, null);
+    }
+
+    private static ValueTask BreakAllAsync(OpenedFile entry)
+    {
+        var breaks = new BreakList();
+        lock (entry.Sync)
+        {
+            foreach (var content in entry.Contents) Break(content, null, LeaseState.All, LeaseState.None, breaks);
+        }
+
+        return breaks.SendAsync();
     }
 
     private async ValueTask<FileStatus> YieldHandlesAsync(

@@ -116,7 +116,7 @@ public sealed partial class OpenTable
         else if (FindLease(record.Client, record.LeaseKey) is { } known)
             open.Caching.Grant(known);
         else if (OpenRows.GetLease(rows, record.Client, record.LeaseKey) is { } state)
-            open.Caching.Grant(Remember(new Lease(open.Content, record.Client, record.LeaseKey, state)));
+            open.Caching.Grant(Remember(new Lease(open.Content, open.OpenedName, record.Client, record.LeaseKey, state)));
     }
 
     private Lease Remember(Lease lease)

@@ -35,6 +35,7 @@ public sealed partial class OpenTable : IOpenFiles
         _persistentIds = new PersistentIds(new SipHash(identity.HandleKey), mutation => store.ExecuteAsync(mutation));
         Store = store;
         Names = new CommittedNames(store);
+        Removals = new PendingRemovals(store);
         Tunnel = new NameTunnel(clock);
         _options = options;
         _clock = clock;
@@ -54,6 +55,10 @@ public sealed partial class OpenTable : IOpenFiles
     internal IVolumeStore Store { get; }
 
     internal CommittedNames Names { get; }
+
+    internal PendingRemovals Removals { get; }
+
+    PendingRemovals IOpenFiles.Removals => Removals;
 
     /// <summary>The names that files have just lost through SMB.</summary>
     internal NameTunnel Tunnel { get; }

@@ -35,11 +35,8 @@ internal sealed class RestoredOpens(OpenTable table)
         return table.MayBeReplaced(inode);
     }
 
-    /// <summary>In the sequencer. An inode has lost a name.</summary>
-    public void NoteUnlinked(InodeId inode)
-    {
-        if (table.IsOpen(inode)) _unlinked.Add(inode);
-    }
+    /// <summary>In the sequencer. An inode has lost a name. It may yet be opened before the commit.</summary>
+    public void NoteUnlinked(InodeId inode) => _unlinked.Add(inode);
 
     /// <summary>In the sequencer. The entries of a directory have changed.</summary>
     public void NoteChanged(InodeId directory) => _changed.Add(directory);

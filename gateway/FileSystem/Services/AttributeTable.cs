@@ -50,9 +50,8 @@ public sealed class AttributeTable
         InodeChange directory, CancellationToken cancellation)
     {
         // This comes before later writes are held back, because clients may have to write back what they cache.
-        var opens = _mutations.Volume.Opens;
-        if (changes.Size is not null && opens.Count != 0 && !caller.IsTrusted)
-            await opens.YieldAsync(inode, CachingUse.Write, cancellation);
+        var (opens, yields) = (_mutations.Volume.Opens, changes.Size is not null && !caller.IsTrusted);
+        if (yields) await opens.YieldAsync(inode, CachingUse.Write, cancellation);
 
         DirtyFile? dirty = null;
         if (guard is not null || ComesAfterWrites(changes))
@@ -61,6 +60,7 @@ public sealed class AttributeTable
             if (status != FileStatus.Ok) return new ChangeResult { Status = status };
         }
 
+        ChangeResult result;
         try
         {
             for (; ; )
@@ -70,9 +70,9 @@ public sealed class AttributeTable
                     Shrinks = changes.Size is { } size && size < SizeOf(inode),
                     Directory = directory,
                 };
-                var result = await _mutations.RunAsync(mutation, cancellation);
+                result = await _mutations.RunAsync(mutation, cancellation);
                 if (changes.ModifyTime.Kind != TimeChangeKind.Unchanged) opens.ShowWriteTime(inode);
-                if (!mutation.MustReclaim || result.Status != FileStatus.Ok) return result;
+                if (!mutation.MustReclaim || result.Status != FileStatus.Ok) break;
 
                 var reclaimed = await _content.Changes.ReclaimAsync(inode.Number);
                 if (reclaimed != FileStatus.Ok) return new ChangeResult { Status = reclaimed };
@@ -82,6 +82,10 @@ public sealed class AttributeTable
         {
             if (dirty is not null) WriteBack.LeaveExclusive(dirty);
         }
+
+        // Again, for clients that read and cached during the change.
+        if (yields) await opens.YieldAsync(inode, CachingUse.Write, cancellation);
+        return result;
     }
 
     /// <summary>The space of the volume, the number of its inodes, and an estimate of how many more fit.</summary>

@@ -103,6 +103,19 @@ public sealed class BothMountsTests
         Assert.That(await _guest.RunAsync($"cat {Smb("gone")} || echo none"), Does.EndWith("none\n"));
     }
 
+    /// <summary>The old file is open for writing only: Linux looks a name up through any readable handle that it has for it.</summary>
+    [Test]
+    public async Task ANameThatNfsGaveToAnotherFileLeadsThereOverSmb([Values] bool keepsOld)
+    {
+        var name = $"replaced-{keepsOld}";
+        await _guest.RunAsync($"echo old > $share/{name}; echo new > $share/next; exec 8>>{Smb(name)}");
+        if (keepsOld) await _guest.RunAsync($"mv $share/{name} $share/{name}.1");
+        await _guest.RunAsync($"mv $share/next $share/{name}");
+
+        Assert.That(await _guest.RunAsync($"cat {Smb(name)} 2>&1"), Is.EqualTo("new\n"));
+        Assert.That(await _guest.RunAsync($"echo more 2>&1 >> {Smb(name)}; exec 8>&-; cat $share/{name}"), Is.EqualTo("new\nmore\n"));
+    }
+
     [Test]
     public async Task ThePastIsTheSameOverBoth()
     {

@@ -9,17 +9,27 @@ internal sealed class LeasedOpens(LeasedStates states, OpenTable others)
 {
     private LeasedTable Table => states.Table;
 
-    /// <summary>The status is Ok, SharingViolation or TooManyOpens. A reserved open must be confirmed or cancelled.</summary>
+    /// <summary>The status is Stale if the file has just been removed. A reserved open must be confirmed or cancelled.</summary>
     public async ValueTask<(FileStatus Status, LeasedState? Reserved)> ReserveAsync(
         InodeId file, OpenWish wish, CancellationToken cancellation)
     {
-        var first = Reserve(file, wish);
-        if (first.Status != FileStatus.SharingViolation) return first;
+        var (status, reserved) = Reserve(file, wish);
+        if (status == FileStatus.SharingViolation)
+        {
+            // An SMB client may only be caching its open.
+            await states.YieldAsync(file, wish.Access, wish.Deny);
+            await others.YieldAsync(file, CachingUse.Unname, cancellation);
+            (status, reserved) = Reserve(file, wish);
+        }
 
-        // An SMB client may only be caching its open.
-        await states.YieldAsync(file, wish.Access, wish.Deny);
-        await others.YieldAsync(file, CachingUse.Unname, cancellation);
-        return Reserve(file, wish);
+        if (reserved is null) return (status, null);
+
+        // A removal that ran before the reservation has not kept the file.
+        status = await others.Removals.WaitAsync(file);
+        if (status == FileStatus.Ok && others.Names.Exists(file)) return (status, reserved);
+
+        await CancelAsync(reserved);
+        return (status == FileStatus.Ok ? FileStatus.Stale : status, null);
     }
 
     public bool HasRoom(ulong client)

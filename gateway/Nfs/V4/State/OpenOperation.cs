@@ -81,7 +81,10 @@ internal sealed class OpenOperation(Compound compound, Open4Args args, Attribute
         if (IsExclusive && !directory.Tree.Inodes.HasVerifier(found.Attributes.Inode, args.Verifier)) return Nfs4Status.Exists;
         var change = found.Directory!.Value.ChangeTime.ToChange();
         (_directory, compound.Current) = (new Nfs4Change(IsAtomic: true, change, change), compound.PlaceOf(found.Attributes));
-        return await OpenAsync(isMade: IsExclusive);
+
+        // If the file was removed since the lookup, the client starts again. STALE would tell it that the directory is gone.
+        var status = await OpenAsync(isMade: IsExclusive);
+        return status == Nfs4Status.Stale ? Nfs4Status.Delay : status;
     }
 
     private async ValueTask<Nfs4Status> RefuseInPseudoAsync() => (await PathOperations.FindAsync(compound, args.Name)).Status switch

@@ -53,6 +53,19 @@ public sealed class UnopenedTests : OpenFixture
     }
 
     [Test]
+    public async Task ACutTakesTheCachingThatWasGrantedDuringIt()
+    {
+        var (client, file) = (NewClient(), await CreateAsync(Tree.Root, "f", Alice));
+        await WriteAsync(file, 0, Bytes("content"));
+        Store.HoldCommits();
+        var cutting = Tree.Attributes.SetAsync(file, new AttributeChanges { Size = 0 }, null, Root).AsTask();
+        await OpenAsync(client, "f", Lease(1, "RWH"));
+        Store.ReleaseCommits();
+        await cutting;
+        Assert.That(client.Breaks(), Is.EqualTo("RWH>"));
+    }
+
+    [Test]
     public async Task ARemoveWaitsForCachedOpensAndLeavesTheOthersTheirFile()
     {
         var client = NewClient(answers: false);
