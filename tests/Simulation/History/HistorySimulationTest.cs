@@ -46,6 +46,10 @@ public sealed class HistorySimulationTest
     [TestCase(788856860)]
     public void A_pruned_second_may_come_by_again_after_a_step_back(int seed) => Check(HistoryRange.Run(seed, 1));
 
+    [TestCase(531136694)]
+    [TestCase(531137511)]
+    public void The_first_moment_may_be_displaced_and_taken_back(int seed) => Check(HistoryRange.Run(seed, 1));
+
     [TestCase(2)]
     [TestCase(5)]
     public void A_seed_is_the_same_run_every_time(int seed)

@@ -82,6 +82,10 @@ internal sealed class VolumeOwner : IVolumeStore
 
         // While the record clock stands still after a short step back, it is the first change that begins the moment.
         if (!hasBegunMoment && Moment.FindPresent(_context) != before) RecordMove(before, earlier, former);
+
+        // The second in which the history is switched on has a moment too, and a step back displaces it like any other.
+        if (mutation is SetHistory && !former.HasHistory && HistoryRow.Find(_context) is not null)
+            _journal.History = _journal.History.Switch(isOn: true).Record(_clock.Second, _clock.Elapsed, _context);
         _context.End();
         if (mutation is EntryMutation entry) _flow.AppendBehind(entry);
     }
