@@ -43,7 +43,7 @@ internal sealed class MutationRunner(
         if (volume.Opens.Count != 0 && mutation.Result.Status == FileStatus.Ok) await BreakCachesAsync(mutation);
 
         // If the last open was closed before the mutation was committed, it could not remove the inode.
-        if (mutation.Unnamed is { } unnamed) await EndUnnamedAsync(unnamed);
+        foreach (var unnamed in mutation.KeptOpen) await EndUnnamedAsync(unnamed);
         return mutation.Result;
     }
 

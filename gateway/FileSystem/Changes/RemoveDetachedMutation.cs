@@ -7,7 +7,7 @@ namespace Gateway.FileSystem.Changes;
 /// Removes some entries of an unnamed directory, and the directory when it is empty. Its subdirectories become unnamed too, and are removed
 /// separately.
 /// </summary>
-internal sealed class RemoveDetachedMutation(VolumeContext volume, InodeId directory) : Mutation
+internal sealed class RemoveDetachedMutation(VolumeContext volume, InodeId directory) : TreeMutation(volume, Caller.Root, null)
 {
     private const int EntriesMax = 250;
 
@@ -16,43 +16,37 @@ internal sealed class RemoveDetachedMutation(VolumeContext volume, InodeId direc
 
     private const int FilesMax = 500;
 
-    /// <summary>True when the directory was removed.</summary>
+    /// <summary>True when the directory was removed, or must stay for now.</summary>
     public bool Done { get; private set; }
 
-    /// <summary>The files and streams that the last run has removed.</summary>
-    public IReadOnlyList<ulong> Destroyed { get; private set; } = [];
+    protected override bool Frees => true;
 
-    /// <summary>The last number that it got from <see cref="PendingRemovals"/>.</summary>
-    public long RemovalNumber { get; private set; }
-
-    public override bool FreesSpace => true;
-
-    public override void Execute(MutationContext context)
+    protected override ChangeResult Run(MutationContext context)
     {
-        Destroyed = [];
-        Done = !InodeRows.TryGet(context, directory, out var inode) || (inode.Flags & InodeFlags.IsUnnamed) == 0;
-        if (Done || volume.Opens.IsOpen(directory) || context.TryGet(RowKeys.RestoreJob, out _))
-        {
-            Done = true;
-            return;
-        }
+        Done = !InodeRows.TryGet(context, directory, out var inode) || (inode.Flags & InodeFlags.IsUnnamed) == 0
+            || Volume.Opens.IsOpen(directory) || context.TryGet(RowKeys.RestoreJob, out _)
+            || RemoveSome(context, inode);
+        return new ChangeResult { Status = FileStatus.Ok };
+    }
 
-        var (removal, bytes) = (new InodeRemoval(context), 0);
+    /// <summary>True if that was all.</summary>
+    private bool RemoveSome(MutationContext context, Inode inode)
+    {
+        var bytes = 0;
         foreach (var (name, link) in InodeRows.ListEntries(context, directory.Number, EntriesMax))
         {
             InodeRows.Unlink(context, directory.Number, ref inode, name, link);
-            bytes += Drop(context, removal, link.Inode);
-            if (bytes > TombstoneBytesMax || removal.Files.Count > FilesMax) break;
+            bytes += Drop(context, link.Inode);
+            if (bytes > TombstoneBytesMax || Destroyed.Count > FilesMax) break;
         }
 
-        Done = inode.Entries == 0;
-        if (Done) removal.Remove(directory.Number, ref inode);
+        if (inode.Entries == 0) Destroy(context, directory.Number, inode);
         else InodeRows.Put(context, directory.Number, inode);
-        Destroyed = removal.Files;
+        return inode.Entries == 0;
     }
 
     /// <returns>The bytes of the tombstone.</returns>
-    private int Drop(MutationContext context, InodeRemoval removal, ulong number)
+    private int Drop(MutationContext context, ulong number)
     {
         if (!InodeRows.TryGet(context, number, out var inode))
             throw new InvalidDataException("A directory entry refers to a missing inode.");
@@ -63,10 +57,8 @@ internal sealed class RemoveDetachedMutation(VolumeContext volume, InodeId direc
         }
 
         var bytes = Tombstone.Put(context, number, inode, directory.Number, [], []);
-        var id = new InodeId(number, inode.Generation);
-        RemovalNumber = volume.Opens.Removals.Add(id);
-        if (inode.IsDirectory || volume.Opens.IsOpen(id)) UnnamedInodes.Keep(context, number, ref inode);
-        else removal.Remove(number, ref inode);
+        if (!inode.IsDirectory && TryBeginRemoval(new InodeId(number, inode.Generation))) Destroy(context, number, inode);
+        else UnnamedInodes.Keep(context, number, ref inode);
         return bytes;
     }
 }

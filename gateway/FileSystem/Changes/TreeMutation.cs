@@ -12,6 +12,7 @@ namespace Gateway.FileSystem.Changes;
 internal abstract class TreeMutation(VolumeContext volume, Caller caller, RecordedReply? reply) : Mutation
 {
     private List<ulong>? _destroyed;
+    private List<InodeId>? _keptOpen;
     private List<TreeChange>? _notifications;
     private InodeRemoval? _removal;
 
@@ -28,8 +29,8 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     /// <summary>Inodes of the files and streams that the change removed.</summary>
     public IReadOnlyList<ulong> Destroyed => _destroyed ?? (IReadOnlyList<ulong>)[];
 
-    /// <summary>An inode that lost its last name while it was open.</summary>
-    public InodeId? Unnamed { get; private set; }
+    /// <summary>Inodes without a name that were not removed because they were open.</summary>
+    public IReadOnlyList<InodeId> KeptOpen => _keptOpen ?? (IReadOnlyList<InodeId>)[];
 
     /// <summary>An inode that lost a name to another inode, or by an operation without an open.</summary>
     public InodeId? Unlinked { get; private set; }
@@ -169,7 +170,6 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         SaveTombstone(context, number, inode, directory, name, isReplaced);
         if (!TryBeginRemoval(id))
         {
-            Unnamed = id;
             inode.Touch(context.ClockNanoseconds);
             UnnamedInodes.Keep(context, number, ref inode);
             return;
@@ -182,7 +182,10 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     protected bool TryBeginRemoval(InodeId id)
     {
         RemovalNumber = volume.Opens.Removals.Add(id);
-        return !volume.Opens.IsOpen(id);
+        if (!volume.Opens.IsOpen(id)) return true;
+
+        (_keptOpen ??= []).Add(id);
+        return false;
     }
 
     /// <summary>Saves the tombstone and the quota of an inode that has lost its last name.</summary>

@@ -8,7 +8,7 @@ namespace Gateway.FileSystem.Data;
 /// Unnamed directories and their content, left over by a restore. The background work removes them while no restore runs, even after a
 /// restart. Thread-safe.
 /// </summary>
-internal sealed class DetachedTrees(IVolumeStore store, VolumeContext volume, WriteBack writeBack)
+internal sealed class DetachedTrees(IVolumeStore store, MutationRunner mutations)
 {
     private const int InodesPerRead = 256;
 
@@ -17,13 +17,12 @@ internal sealed class DetachedTrees(IVolumeStore store, VolumeContext volume, Wr
     {
         foreach (var directory in Find())
         {
-            var removal = new RemoveDetachedMutation(volume, directory);
+            RemoveDetachedMutation removal;
             do
             {
                 if (stopping.IsCancellationRequested) return;
-                if (await store.ExecuteAsync(removal, CancellationToken.None) != StoreOutcome.Ok) return;
-                volume.Opens.Removals.NoteCommitted(removal.RemovalNumber);
-                foreach (var file in removal.Destroyed) writeBack.Forget(file);
+                removal = new RemoveDetachedMutation(mutations.Volume, directory);
+                if ((await mutations.RunAsync(removal, CancellationToken.None)).Status != FileStatus.Ok) return;
             }
             while (!removal.Done);
         }
@@ -41,7 +40,7 @@ internal sealed class DetachedTrees(IVolumeStore store, VolumeContext volume, Wr
                 last = number;
                 if (!InodeRows.TryGet(rows, number, out var inode) || !inode.IsDirectory) continue;
                 var directory = new InodeId(number, inode.Generation);
-                if (!volume.Opens.IsOpen(directory)) found.Add(directory);
+                if (!mutations.Volume.Opens.IsOpen(directory)) found.Add(directory);
             }
 
             if (numbers.Count < InodesPerRead) break;

@@ -16,7 +16,6 @@ internal sealed class FileContent
         Cleaner = new Cleaner(store, Settler, options, clock);
         Changes = new ContentChanges(store, Settler);
         WriteBack = new WriteBack(store, options, clock, logger, Dirty, volume, Changes, Settler);
-        DetachedTrees = new DetachedTrees(store, volume, WriteBack);
         Reader = new FileReader(store, volume, WriteBack, AccessTimes);
         Writer = new FileWriter(store, volume, this, new WritePlacement(store, volume, options, Settler));
     }
@@ -26,8 +25,6 @@ internal sealed class FileContent
     public WriteBack WriteBack { get; }
 
     public ContentChanges Changes { get; }
-
-    public DetachedTrees DetachedTrees { get; }
 
     public AccessTimes AccessTimes { get; }
 

@@ -60,14 +60,11 @@ internal sealed class RestoredOpens(OpenTable table)
             }
         }
 
-        foreach (var inode in _unlinked)
+        foreach (var inode in _unlinked.Where(table.Leased.Table.IsOpen))
         {
             // An open of NFSv4 has no name. If it cannot be ended, the volume is lost, and the next step of the restore fails too.
             if (await table.Tree.Attributes.GetAsync(inode) is { Status: FileStatus.Ok, Attributes.Links: 0 })
                 await table.Leased.EndAsync(table.Leased.Table.List(inode.Number, _ => true));
-
-            // An open that was closed before the commit could not remove its inode.
-            await table.Tree.Mutations.EndUnnamedAsync(inode);
         }
 
         foreach (var directory in _changed) table.BreakDirectory(directory, null);

@@ -14,15 +14,17 @@ namespace Gateway.FileSystem.Trees;
 internal sealed class BackgroundWork : IAsyncDisposable
 {
     private readonly FileContent _content;
+    private readonly DetachedTrees _detached;
     private readonly QuotaTable _quotas;
     private readonly TimeProvider _clock;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _rounds = Task.CompletedTask;
 
     /// <param name="options">With a period of zero there are no rounds except those of <see cref="RunRoundAsync"/>.</param>
-    public BackgroundWork(FileContent content, QuotaTable quotas, FileTreeOptions options, TimeProvider clock, ILogger logger)
+    public BackgroundWork(
+        FileContent content, DetachedTrees detached, QuotaTable quotas, FileTreeOptions options, TimeProvider clock, ILogger logger)
     {
-        (_content, _quotas, _clock) = (content, quotas, clock);
+        (_content, _detached, _quotas, _clock) = (content, detached, quotas, clock);
         if (options.BackgroundPeriod == TimeSpan.Zero) return;
 
         var add = options.AddLoop ?? (work => new BackgroundLoops(clock, logger).Add(work, logger));
@@ -91,7 +93,7 @@ internal sealed class BackgroundWork : IAsyncDisposable
 
     private async Task ReclaimAsync()
     {
-        await _content.DetachedTrees.RemoveAsync(_stopping.Token);
+        await _detached.RemoveAsync(_stopping.Token);
         await _content.Changes.ReclaimSomeAsync(_stopping.Token);
     }
 

@@ -2,6 +2,7 @@ using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Data;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Locks;
@@ -40,7 +41,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         if (origin is null) History = new TreeHistory(store, new HistoryTrees(this, store, volume.Identity, clock, OpenHistory), clock);
         Grants = new TreePermissions(this, clock);
         Claims = new TreeClaims(this);
-        _background = new BackgroundWork(Content, Quotas, options, clock, logger)
+        _background = new BackgroundWork(Content, new DetachedTrees(store, Mutations), Quotas, options, clock, logger)
         {
             Snapshots = History is null ? null : new ScheduledSnapshots(History.Snapshots, clock),
             Losses = History?.Losses,
