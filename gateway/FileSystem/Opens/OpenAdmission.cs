@@ -6,14 +6,13 @@ namespace Gateway.FileSystem.Opens;
 /// <summary>Adds an open to the table if the share modes and caching of other opens allow it, and grants its caching.</summary>
 internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool waited)
 {
+    private bool _truncates;
+
     /// <summary>Adds the open to the table, unless something conflicts.</summary>
     public async ValueTask<Admission> EnterAsync(
         InodeAttributes file, InodeId content, Place place, AccessMask granted)
     {
-        // Linux may give the open up when it sees another file id. It would leave the new file empty.
-        if (OpenRights.Overwrites(request.Disposition) && FindOtherLease(content) is not null)
-            return Admission.Refused(FileStatus.InvalidArgument);
-
+        _truncates = OpenRights.Overwrites(request.Disposition);
         if (SharingRules.Accessed(granted) is var accessed and not ShareAccess.None)
             await table.Leased.YieldAsync(content, accessed, SharingRules.Denied(request.Share));
         var breaks = new BreakList();
@@ -137,15 +136,11 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
     }
 
     /// <summary>A key belongs to a name (MS-SMB2 3.3.5.9.8). Another file that has got the name is opened without a lease.</summary>
+    /// <remarks>It is not truncated: Linux may give the open up when it sees another file id, and would leave the file empty.</remarks>
     private bool MayUseKey(OpenedFile file, InodeId inode, Place place) =>
-        FindOtherLease(inode) is not { } other || (other.Content.File != file && other.Name.Matches(request, place));
-
-    /// <summary>The lease that the client has on other content under the requested key.</summary>
-    private Lease? FindOtherLease(InodeId content) =>
-        request.Caching.Level == OplockLevel.Lease && table.FindLease(request.Client, request.Caching.Key) is { } known
-        && known.Content.Inode != content
-            ? known
-            : null;
+        request.Caching.Level != OplockLevel.Lease || table.FindLease(request.Client, request.Caching.Key) is not { } known
+        || known.Content.Inode == inode
+        || (!_truncates && known.Content.File != file && known.Name.Matches(request, place));
 }
 
 /// <summary>An open, a refusal, or a task to wait for. All null: retry.</summary>
