@@ -27,6 +27,7 @@ internal sealed class OwnerRole(
     private long _refusedWish;
     private long _wish;
     private long? _tookBackAt;
+    private (long Wish, long At) _postponed;
 
     /// <inheritdoc cref="GuardedServer.Problem"/>
     public string? Problem => _server.Problem;
@@ -65,6 +66,10 @@ internal sealed class OwnerRole(
     /// not tried again, unless it comes from the leading volume.
     /// </summary>
     public void TookBack() => (_refusedWish, _tookBackAt) = (_wish, site.Time.GetTimestamp());
+
+    /// <summary>Called after each takeover. A gateway that has just let its turn pass would probably do so again.</summary>
+    /// <param name="wish">The version of the request for it; 0 for none.</param>
+    public void Postpone(long wish) => _postponed = (wish, site.Time.GetTimestamp());
 
     /// <summary>Leaves the volume as a crash would: nothing is flushed or released. For drills.</summary>
     public void Abandon(OwnedVolume owned)
@@ -140,14 +145,17 @@ internal sealed class OwnerRole(
     private string? Successor()
     {
         if (news.Placement is not { } wanted || wanted.Gateway == options.Gateway) return null;
-        var isRefused = wanted.Version == _refusedWish && (news.Leader is null || HasJustTakenBack);
-        if (isRefused || news.Standbys.FirstOrDefault(one => one.Gateway == wanted.Gateway) is not { Ready: true } standby) return null;
+        if (HasFailed(wanted.Version)) return null;
+        if (news.Standbys.FirstOrDefault(one => one.Gateway == wanted.Gateway) is not { Ready: true } standby) return null;
 
         // Only a new request returns the volume to a gateway that has just stalled. Otherwise a slow one would get it again and again.
         if (standby.Stalled && news.Leader is null && wanted.Version == _firstWish) return null;
         _wish = wanted.Version;
         return wanted.Gateway;
     }
+
+    private bool HasFailed(long wish) => (wish == _refusedWish && (news.Leader is null || HasJustTakenBack))
+        || (wish == _postponed.Wish && site.Time.GetElapsedTime(_postponed.At) < RetryAfter);
 
     // A gateway that is ready is not reluctant. A volume that follows another leaves with that one.
     private bool IsBetterElsewhere() => news.Leader is null && (options.IsReluctant() || options.DiskFails()) && !HasJustTakenBack

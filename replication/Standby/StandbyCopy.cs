@@ -19,15 +19,13 @@ internal sealed class StandbyCopy(VolumeSite site, VolumeNews news, ILogger logg
 
     private readonly StandbyRows _rows = new(site.Rows!, site.Options.Store.StateHashEvery);
     private readonly SemaphoreSlim _writing = new(1);
-    private long _caughtUpAt = site.Time.GetTimestamp();
 
     public ulong AppliedIndex => _rows.Applied.Index;
 
     /// <inheritdoc cref="StandbyRows.Handover"/>
     public JournalEntry? Handover => _rows.Handover;
 
-    /// <summary>Time since the rows last had everything that the answering node knew to be committed.</summary>
-    public TimeSpan SinceCaughtUp => site.Time.GetElapsedTime(Volatile.Read(ref _caughtUpAt));
+    public CatchUp CatchUp { get; } = new(site.Time);
 
     public async Task TakeAsync(TailReply reply, CancellationToken cancellation)
     {
@@ -35,10 +33,10 @@ internal sealed class StandbyCopy(VolumeSite site, VolumeNews news, ILogger logg
         try
         {
             if (AppliedIndex < reply.Base.Index) await RestoreAsync(reply.Base, cancellation);
-            else _rows.Apply(reply.Entries.Span, news.Record.HashesAcceptedThrough);
+            else Apply(reply);
             if (AppliedIndex < reply.CommitHint) return;
 
-            Volatile.Write(ref _caughtUpAt, site.Time.GetTimestamp());
+            CatchUp.NoteCaughtUp();
 
             // A node that has just started, or that lags behind, knows of less than is committed.
             if (_rows.Applied.Epoch >= news.Record.Epoch && news.Owner is not null) await site.NoteCaughtUpAsync();
@@ -56,9 +54,17 @@ internal sealed class StandbyCopy(VolumeSite site, VolumeNews news, ILogger logg
 
     public void Dispose() => _writing.Dispose();
 
+    private void Apply(TailReply reply)
+    {
+        var (before, began) = (AppliedIndex, site.Time.GetTimestamp());
+        _rows.Apply(reply.Entries.Span, news.Record.HashesAcceptedThrough);
+        CatchUp.NoteApplied(AppliedIndex - before, site.Time.GetElapsedTime(began));
+    }
+
     // The journal no longer reaches back to the rows. Loads a checkpoint that the journal names.
     private async Task RestoreAsync(LogBase oldest, CancellationToken cancellation)
     {
+        CatchUp.NoteRebuild();
         var record = news.Record;
         var volume = new VolumeEpoch(record.VolumeId, record.Epoch);
         site.Peers.UseTrays(null);

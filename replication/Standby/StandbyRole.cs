@@ -9,7 +9,8 @@ namespace Gateway.Replication.Standby;
 /// The epoch on which the decision is based. If the control record has another one by now, the decision is void.
 /// </param>
 /// <param name="Detected">How long it took to detect the cause.</param>
-internal sealed record TakeoverDecision(TakeoverCause Cause, ulong Epoch, TimeSpan Detected);
+/// <param name="MissedWish">The version of the request for another gateway that was ready and has let its turn pass; 0 for none.</param>
+internal sealed record TakeoverDecision(TakeoverCause Cause, ulong Epoch, TimeSpan Detected, long MissedWish = 0);
 
 /// <summary>
 /// The role in which a gateway stands by. Keeps the rows up to date, decides when to try a takeover, and announces the gateway as a
@@ -17,9 +18,6 @@ internal sealed record TakeoverDecision(TakeoverCause Cause, ulong Epoch, TimeSp
 /// </summary>
 internal sealed class StandbyRole : IAsyncDisposable
 {
-    /// <summary>A standby is ready if it lacks at most this many entries, because they are fetched very quickly.</summary>
-    private const ulong ReadyBehindMax = 2000;
-
     private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RivalPause = TimeSpan.FromMilliseconds(50);
 
@@ -74,7 +72,7 @@ internal sealed class StandbyRole : IAsyncDisposable
                 return new TakeoverDecision(TakeoverCause.None, view.Record.Epoch, TimeSpan.Zero);
 
             var left = Left(view, notBefore);
-            if (left <= TimeSpan.Zero) return new TakeoverDecision(_cause, view.Record.Epoch, Detected(view));
+            if (left <= TimeSpan.Zero) return new TakeoverDecision(_cause, view.Record.Epoch, Detected(view), MissedWish(view));
             var wait = left < LookAgain ? left : LookAgain;
             await _signal.WaitAsync(held > TimeSpan.Zero && held < wait ? held : wait, cancellation);
         }
@@ -94,7 +92,7 @@ internal sealed class StandbyRole : IAsyncDisposable
         await _presence.DisposeAsync();
     }
 
-    public bool IsReady => Tail.Accounts.Any(account => account is not null) && Tail.BehindEntries <= ReadyBehindMax;
+    public bool IsReady => Tail.Accounts.Any(account => account is not null) && Tail.IsNear;
 
     // A volume that follows another belongs with it, wherever that one is.
     private bool IsReluctant =>
@@ -141,6 +139,13 @@ internal sealed class StandbyRole : IAsyncDisposable
         var held = Held(notBefore);
         return left > held ? left : held;
     }
+
+    // A volume that follows another has no address without it, and so must join it in any case.
+    private long MissedWish(TakeoverView view) =>
+        _cause != TakeoverCause.FirstOwner && _news is { Leader: null, Placement: { } wanted } && wanted.Gateway != _gateway
+        && view.Standbys.Any(standby => standby.Gateway == wanted.Gateway && standby.Ready)
+            ? wanted.Version
+            : 0;
 
     private TimeSpan Held(long notBefore)
     {

@@ -30,7 +30,6 @@ internal sealed class Takeover(VolumeSite site, TakeoverDecision decision, strin
     /// </summary>
     private static readonly TimeSpan NewVolumePause = TimeSpan.FromSeconds(8);
 
-
     private long _beganAt;
     private long _recordedAt;
 
@@ -39,6 +38,9 @@ internal sealed class Takeover(VolumeSite site, TakeoverDecision decision, strin
 
     /// <summary>False when the attempt has no cause and must not be made.</summary>
     public bool IsDue => decision.Cause != TakeoverCause.None;
+
+    /// <inheritdoc cref="TakeoverDecision.MissedWish"/>
+    public long MissedWish => decision.MissedWish;
 
     /// <summary>How long to wait after a failed attempt before the next one.</summary>
     public TimeSpan Pause { get; private set; } = RetryPause;

@@ -251,6 +251,7 @@ public sealed class VolumeLifecycle : IAsyncDisposable
             try
             {
                 if (_gaveUpEpoch != 0 && owned.Epoch == _gaveUpEpoch + 1) _ownerRole!.TookBack();
+                _ownerRole!.Postpone(takeover.MissedWish);
                 var reason = await _ownerRole!.RunAsync(
                     owned, () => _lastTakeover = takeover.Report(owned), _stop.Token);
                 _gaveUpEpoch = reason == ServerStop.HandOver ? owned.Epoch : 0;

@@ -87,7 +87,10 @@ internal sealed class VolumeTail : IAsyncDisposable
     }
 
     /// <summary>How long the rows have lacked entries; zero when they lack none.</summary>
-    public TimeSpan Behind => BehindEntries == 0 ? TimeSpan.Zero : _copy.SinceCaughtUp;
+    public TimeSpan Behind => BehindEntries == 0 ? TimeSpan.Zero : _copy.CatchUp.SinceCaughtUp;
+
+    /// <summary>The rows have all entries, or would have them in time for a hand-over.</summary>
+    public bool IsNear => _copy.CatchUp.IsNear(BehindEntries);
 
     private ulong KnownIndex
     {

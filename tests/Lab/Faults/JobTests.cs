@@ -97,6 +97,13 @@ public sealed class JobTests
         await _machines.SettleAsync(1, 2, 3);
         var owner = await _machines.OwnerAsync();
         var standby = owner % 3 + 1;
+        if (!cutsPower)
+        {
+            // A machine that is back from a power cut may still be loading its rows. The former owner has them.
+            await _machines.MoveAsync("files", standby);
+            (owner, standby) = (standby, owner);
+        }
+
         using var command = _machines.Start(standby, [.. arguments, "--json"]);
         var id = await AwaitRunningAsync(standby);
         if (cutsPower) _machines.PowerOff(owner);

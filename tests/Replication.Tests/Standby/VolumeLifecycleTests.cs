@@ -333,6 +333,26 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
     }
 
     [Test]
+    public async Task A_third_gateway_does_not_repeat_a_hand_over_that_has_failed()
+    {
+        var (owner, wanted) = await StartTwoAsync();
+        var third = Add("gw3");
+        third.Start();
+        await ReadyAsync(third);
+
+        var slow = new TaskCompletionSource();
+        wanted.Control.Changes = slow.Task;
+        var moving = MoveAsync(owner, wanted.Name);
+        await TestCluster.UntilAsync(() => owner.Server.Stops.Count == 1, "the owner has handed over");
+        owner.DiskHangs = true;
+
+        Assert.That(await moving, Is.EqualTo(MoveOutcome.NotTaken));
+        await TestCluster.UntilAsync(() => third.Serves, "the third serves");
+        slow.SetResult();
+        Assert.That(third.Server.Stops, Is.Empty);
+    }
+
+    [Test]
     public async Task A_gateway_that_takes_its_time_to_take_a_volume_is_waited_for()
     {
         var (owner, standby) = await StartTwoAsync();
