@@ -71,7 +71,8 @@ public sealed class JobTests
         Assert.That((await _machines.TryAsync(3, "job", "cancel", id)).Output, Does.Contain("add --yes"));
         await _machines.RunAsync(3, "job", "cancel", id, "--yes");
 
-        Assert.That((await restoring.EndAsync(LabMachines.StepMax), restoring.Tail.Contains("To undo it, remove", StringComparison.Ordinal)), Is.EqualTo((1, true)));
+        Assert.That(await restoring.EndAsync(LabMachines.StepMax), Is.EqualTo(1), restoring.Tail);
+        Assert.That(restoring.Tail, Does.Contain("To undo it, remove"), () => $"{restoring.Tail}\n{_machines.Tails}");
         var (code, shown) = await _machines.TryAsync(1, "job", "show", id, "--wait");
         Assert.That(code, Is.EqualTo(1));
         Assert.That(shown, Does.Contain("Undo: nasgate file remove /unwanted --recursive"));
