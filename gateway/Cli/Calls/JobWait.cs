@@ -50,7 +50,8 @@ internal sealed class JobWait(Invocation run, string volume)
                 throw new OperationException(ErrorCode.Unavailable, $"{error.Message}. The next owner resumes the job; {hint}");
 
             var job = await FollowAsync(seen);
-            return fromRecord(job) ?? throw OperationException.Conflict($"{JobText.Title(job)} did not complete; {hint}");
+            return fromRecord(job)
+                ?? throw OperationException.Conflict($"{JobText.Title(job)} {JobText.End(job)}; {hint}{AdviseUndo(job)}");
         }
         finally
         {
@@ -79,6 +80,11 @@ internal sealed class JobWait(Invocation run, string volume)
 
     private static bool IsInterruption(Exception error) => error is StartException or OperationException { Code: ErrorCode.Unavailable };
 
+    // A user without a role may not run "job show", and has no other way to learn it.
+    private string AdviseUndo(JobReport job) => JobText.Undo(job) is { } undo
+        ? $". An undo also takes back later changes there. Undo: {run.FormatVolumeCommand(undo, volume)}"
+        : "";
+
     private async Task<T> WatchAsync<T>(Task<T> answer)
     {
         using var answered = CancellationTokenSource.CreateLinkedTokenSource(run.Stop);
@@ -101,7 +107,14 @@ internal sealed class JobWait(Invocation run, string volume)
         using var timer = new PeriodicTimer(Period);
         while (await timer.WaitForNextTickAsync(answered))
         {
-            if ((await run.Api.AskAsync<JobList>($"GET volumes/{volume}/jobs", null, answered)).Items is [var job]) Show(job);
+            try
+            {
+                if ((await run.Api.AskAsync<JobList>($"GET volumes/{volume}/jobs", null, answered)).Items is [var job]) Show(job);
+            }
+            catch (Exception error) when (IsInterruption(error))
+            {
+                // The request may still be running, and only a job that was seen can be followed after a failover.
+            }
         }
     }
 

@@ -23,6 +23,14 @@ internal static class JobText
             : part;
     }
 
+    /// <summary>Follows the <see cref="Title"/> of a job that has no result.</summary>
+    public static string End(JobReport job) => job switch
+    {
+        { State: JobState.Cancelled } => "was cancelled",
+        { Problem: { } problem } => $"has failed: {PlainText.Of(problem)}",
+        _ => "has ended without a result",
+    };
+
     /// <summary>What a job leaves behind if it stops early. Null if it changes nothing.</summary>
     public static string? Remains(JobKind kind) => kind switch
     {

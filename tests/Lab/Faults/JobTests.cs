@@ -72,7 +72,11 @@ public sealed class JobTests
         await _machines.RunAsync(3, "job", "cancel", id, "--yes");
 
         Assert.That(await restoring.EndAsync(LabMachines.StepMax), Is.EqualTo(1), restoring.Tail);
-        Assert.That(restoring.Tail, Does.Contain("To undo it, remove"), () => $"{restoring.Tail}\n{_machines.Tails}");
+
+        // The second form follows an interrupted request.
+        Assert.That(
+            restoring.Tail, Does.Contain("To undo it, remove").Or.Contain("Undo: nasgate file remove /unwanted"),
+            () => $"{restoring.Tail}\n{_machines.Tails}");
         var (code, shown) = await _machines.TryAsync(1, "job", "show", id, "--wait");
         Assert.That(code, Is.EqualTo(1));
         Assert.That(shown, Does.Contain("Undo: nasgate file remove /unwanted --recursive"));
