@@ -6,7 +6,7 @@ namespace Gateway;
 public sealed record FormatNeed(string Feature, int Format)
 {
     /// <summary>The newest format that this program knows.</summary>
-    public const int Newest = 10;
+    public const int Newest = 11;
 
     /// <summary>The nodes must know the format too, and not only the gateways.</summary>
     public bool OfNodes { get; init; }
