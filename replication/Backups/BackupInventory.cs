@@ -22,6 +22,9 @@ public sealed class BackupInventory
 
     public BackupPoint Point { get; }
 
+    /// <summary>Asked before each deletion. While it is true, a reader needs a point that may have expired, and nothing is deleted.</summary>
+    public Func<bool> IsRead { private get; set; } = () => false;
+
     /// <summary>False for an object that only ended chains need. Nothing can send that again.</summary>
     public bool IsOfPresentChain(ObjectId id) => _chain.Contains(id);
 
@@ -111,7 +114,7 @@ public sealed class BackupInventory
 
     private async Task DeleteAsync(List<StoredObject> garbage, CancellationToken cancellation)
     {
-        if (garbage.Count > 0) await _backup.Target.DeleteAsync([.. garbage], cancellation);
+        if (garbage.Count > 0 && !IsRead()) await _backup.Target.DeleteAsync([.. garbage], cancellation);
         garbage.Clear();
     }
 

@@ -44,6 +44,7 @@ internal sealed class BackupCommands(Verbs verbs)
             verbs.Make("key", "Print the recovery key", [verbs.Json], KeyAsync),
             verbs.Make("sync", "Wait until the backups have all changes", [_name, verbs.Json], run => ForEachAsync(run, SyncAsync)),
             verbs.Make("verify", "Check the backups now", [_name, _all, verbs.Json], run => ForEachAsync(run, VerifyAsync)),
+            new RetrieveCommand(verbs, async (run, name) => (await ChooseAsync(run, name, takesAll: false))[0].Name).Retrieve(),
             verbs.Make("resume", "Make a restored site the real one", [_yes, verbs.Json], ResumeAsync),
             verbs.Change(
                 "source", "Change where a restored site finds its backup", [_place.Location, .. _place.Options], SetSourceAsync,
@@ -105,11 +106,11 @@ internal sealed class BackupCommands(Verbs verbs)
         });
     }
 
-    private async Task<BackupReport> FindAsync(Invocation run) => (await ChooseAsync(run, takesAll: false))[0];
+    private async Task<BackupReport> FindAsync(Invocation run) => (await ChooseAsync(run, run.Parse.GetValue(_name), takesAll: false))[0];
 
-    private async Task<IReadOnlyList<BackupReport>> ChooseAsync(Invocation run, bool takesAll)
+    private static async Task<IReadOnlyList<BackupReport>> ChooseAsync(Invocation run, string? name, bool takesAll)
     {
-        var (name, all) = (run.Parse.GetValue(_name), await GatherAsync(run));
+        var all = await GatherAsync(run);
         if (all.Count == 0 && await Reports.IsRehearsalAsync(run)) throw OperationException.Conflict(ExplainRehearsal(run));
         if (name is not null) return [all.FirstOrDefault(one => one.Name == name) ?? throw OperationException.NotFound("backup", name)];
         if (all.Count == 0)
@@ -122,7 +123,7 @@ internal sealed class BackupCommands(Verbs verbs)
     // A disk that is away does not keep the other backups from their turn. JSON has one result, and so needs one backup.
     private async Task ForEachAsync(Invocation run, Func<Invocation, BackupReport, Task> work)
     {
-        var chosen = await ChooseAsync(run, takesAll: !run.IsJson);
+        var chosen = await ChooseAsync(run, run.Parse.GetValue(_name), takesAll: !run.IsJson);
         foreach (var backup in chosen)
         {
             try

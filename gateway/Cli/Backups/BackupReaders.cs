@@ -100,11 +100,8 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
 
     private string? ReadPoint(ParseResult parse)
     {
-        if (GetIfOffered(parse, _point)?.Trim() is not { } id) return null;
-        if (parse.GetValue(_at) is not null) throw new SettingException("give --at or --point, not both");
-        return id.Length == ObjectId.ShortLength && id.All(char.IsAsciiHexDigit)
-            ? id.ToLowerInvariant()
-            : throw new SettingException($"--point takes the {ObjectId.ShortLength} hex digits that backup points --all prints");
+        if (GetIfOffered(parse, _point) is not { } id) return null;
+        return parse.GetValue(_at) is null ? PointChoice.ReadId(id) : throw new SettingException("give --at or --point, not both");
     }
 
     private string ReadKey(ParseResult parse, StandardInput input)

@@ -158,11 +158,7 @@ internal sealed class GatewayProcess
         _host.Add("address watch", stop => AddressWatch.StartAsync(
             Control(), addresses.Value, () => server.Value.Options.Listen, _loops, _logger, stop));
         var records = _host.Add("copy of the records", () => new RecordsKeeper(Control(), _secret, _options, _loops, _logger));
-        var backups = _host.Add("backups", () => new BackupKeeper(
-            new BackupSite(Control(), _secret, _options.Process.DataDirectory, _loops, _logger)
-            {
-                Memory = new BackupMemory(_options.Memory.BackupBytes),
-            }));
+        var backups = _host.Add("backups", () => KeepBackups(Control(), server.Value));
         var reads = _host.Add("majority reads", stop => ReadsWatch.StartAsync(Control(), _loops, _logger, stop));
         var disks = _setup.DiskWatch ?? _host.Add("disk watch", WatchDisks);
         var volumes = _host.Add("volumes", () => new GatewayVolumes(
@@ -196,6 +192,16 @@ internal sealed class GatewayProcess
         });
 
         IControlPlane Control() => early.Cluster.Value.Plane;
+    }
+
+    private BackupKeeper KeepBackups(IControlPlane control, FileServer server)
+    {
+        var keeper = new BackupKeeper(new BackupSite(control, _secret, _options.Process.DataDirectory, _loops, _logger)
+        {
+            Memory = new BackupMemory(_options.Memory.BackupBytes),
+        });
+        server.ReopenBackup = keeper.Points.ReopenAsync;
+        return keeper;
     }
 
     private DiskWatch WatchDisks()

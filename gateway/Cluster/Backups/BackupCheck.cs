@@ -9,9 +9,6 @@ internal sealed class BackupCheck(VolumeBackup backup, BackupTask task, Action<D
     public static readonly TimeSpan Period = TimeSpan.FromDays(1);
     private static readonly TimeSpan RebuildPeriod = TimeSpan.FromDays(7);
 
-    /// <summary>Rows and catalog of the rebuild, with a margin.</summary>
-    private const int ScratchBytesPerRow = 512;
-
     /// <summary>A directory that it may create and delete.</summary>
     private string Scratch => Path.Join(task.Directory, "check");
 
@@ -62,9 +59,7 @@ internal sealed class BackupCheck(VolumeBackup backup, BackupTask task, Action<D
         };
     }
 
-    private bool CanRebuild(BackupPoint point) =>
-        point.Content.MissingBaseBytes == 0 && new DriveInfo(Path.GetDirectoryName(Scratch)!) is var disk
-        && disk.AvailableFreeSpace - point.Rows.Count * ScratchBytesPerRow > Math.Min(disk.TotalSize / 10, 1L << 30);
+    private bool CanRebuild(BackupPoint point) => point.Content.MissingBaseBytes == 0 && CatalogFiles.HasRoomFor(point, task.Directory);
 
     // Returns the object that a restore would fail for.
     private async Task<ObjectId?> RebuildAsync(ObjectId id, CancellationToken cancellation)

@@ -41,13 +41,7 @@ internal sealed class BackupExtraction(Backup backup, PointChoice choice, string
         if (names.Count > 1 && !names.Contains(GatewayOptions.FirstVolume))
             throw OperationException.Invalid($"the backup has several volumes: give --volume one of {string.Join(", ", names)}");
         if (names.Count > 1) volumes.RemoveAll(search => search.Head.Volume != GatewayOptions.FirstVolume);
-        foreach (var search in volumes)
-        {
-            if (await search.FindAsync(choice.MayBePartial, stop) is { } point) return (search, point);
-            if (!choice.IsTooEarlyFor(search)) break;
-        }
-
-        throw choice.Explain(volumes[0]);
+        return await choice.FindAsync(volumes, stop);
     }
 
     private async Task<ExtractReport> CopyAsync(PointSearch search, FoundPoint point, CancellationToken stop)

@@ -25,6 +25,8 @@ internal sealed class BackupKeeper : IAsyncDisposable
     {
         Site = site;
         Restored = new RestoredVolumes(site);
+        Points = new OpenedPoints(site);
+        Points.DeleteScratch();
         _watch = new ControlWatch(
             site.Control, ControlKeys.Backups, (view, _) => LearnAsync(view.Values.GetValueOrDefault(ControlKeys.Backups)),
             site.Loops, site.Logger);
@@ -33,6 +35,8 @@ internal sealed class BackupKeeper : IAsyncDisposable
     public BackupSite Site { get; }
 
     public RestoredVolumes Restored { get; }
+
+    public OpenedPoints Points { get; }
 
     /// <summary>As last read.</summary>
     public ImmutableList<BackupEntry> Backups => _record.Backups;
@@ -110,7 +114,10 @@ internal sealed class BackupKeeper : IAsyncDisposable
             _rates[backup.Id] = new RateLimit(backup.BytesPerSecond, Site.Time);
         var key = new Lazy<RecoveryKey>(() => RecoveryKey.Parse(Site.Seal.OpenSetting(_record.RecoveryKey ?? "")));
         return new BackupTask(
-            Site, backup, key, backup.BytesPerSecond > 0 ? _rates[backup.Id] : null, name, volume.Record.VolumeId, volume.BackupSource);
+            Site, backup, key, backup.BytesPerSecond > 0 ? _rates[backup.Id] : null, name, volume.Record.VolumeId, volume.BackupSource)
+        {
+            Points = Points,
+        };
     }
 
     private void DeleteUnusedCatalogs()

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Gateway.FileSystem.Restores;
 using Gateway.Replication;
 using Gateway.Replication.Backups;
 
@@ -86,4 +87,13 @@ internal sealed record BackupTask(
     public BackupOptions Options { get; } = new() { Retention = Entry.Retention(), Rate = Rate };
 
     public string Directory => Path.Join(CatalogFiles.RootIn(Site.Data), $"{Entry.Id:D}", $"{VolumeId:D}");
+
+    public required OpenedPoints Points { private get; init; }
+
+    /// <summary>True while a restore into the volume may need this backup. After a failover, only the rows know that at first.</summary>
+    public bool IsRestoredFrom()
+    {
+        using var rows = Source.OpenSnapshot();
+        return Points.IsReadFor(Volume) || BackupOrigin.Find(rows)?.Backup == Entry.Id;
+    }
 }

@@ -41,7 +41,7 @@ internal sealed class CheckSchedule(BackupTask task, Action wake) : IAsyncDispos
     /// <summary>Begins a check if one is due and possible. True if it has.</summary>
     public async Task<bool> TryBeginAsync(BackupSession session, CancellationToken cancellation)
     {
-        if (_running is not null || !IsDue(session.Writer) || await session.Writer.TakeInventoryAsync(cancellation) is not { } inventory)
+        if (_running is not null || !IsDue(session.Writer) || await TakeInventoryAsync(session.Writer, cancellation) is not { } inventory)
             return false;
         var requests = TakeRequests();
         var depth = requests.Select(request => request.Depth).DefaultIfEmpty().Max();
@@ -62,7 +62,7 @@ internal sealed class CheckSchedule(BackupTask task, Action wake) : IAsyncDispos
     /// <summary>Only deletes what has expired. It does nothing beside a check, which would take that for damage.</summary>
     public async Task CleanAsync(BackupWriter writer, CancellationToken cancellation)
     {
-        if (_running is null && await writer.TakeInventoryAsync(cancellation) is { } inventory)
+        if (_running is null && await TakeInventoryAsync(writer, cancellation) is { } inventory)
             await inventory.CleanAsync(renewsLocks: false, cancellation);
     }
 
@@ -80,6 +80,13 @@ internal sealed class CheckSchedule(BackupTask task, Action wake) : IAsyncDispos
         if (_running is { } running) await ((Task)running.Work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var (_, done) in TakeRequests()) done.TrySetCanceled(_stop.Token);
         _stop.Dispose();
+    }
+
+    private async Task<BackupInventory?> TakeInventoryAsync(BackupWriter writer, CancellationToken cancellation)
+    {
+        var inventory = await writer.TakeInventoryAsync(cancellation);
+        inventory?.IsRead = task.IsRestoredFrom;
+        return inventory;
     }
 
     private void NoteLocks(DateTimeOffset until)

@@ -17,6 +17,11 @@ internal sealed record PointChoice(DateTimeOffset? At = null, string? Volume = n
 
     public TimeProvider Time { get; init; } = BootTimeProvider.Instance;
 
+    /// <summary>The id of a point as a user has typed it.</summary>
+    public static string ReadId(string text) => text.Trim() is { Length: ObjectId.ShortLength } id && id.All(char.IsAsciiHexDigit)
+        ? id.ToLowerInvariant()
+        : throw OperationException.Invalid($"--point takes the {ObjectId.ShortLength} hex digits that backup points --all prints");
+
     /// <summary>Chooses the point with an id that <c>backup points</c> has printed.</summary>
     /// <exception cref="BackupException">The backup cannot be read, or has no such point.</exception>
     public async Task<PointChoice> NameAsync(Backup backup, string shortId, CancellationToken cancellation)
@@ -47,6 +52,20 @@ internal sealed record PointChoice(DateTimeOffset? At = null, string? Volume = n
         return named.Count > 0
             ? [.. named.OrderByDescending(search => (IsNamed(search), search.Head.Chain.Last.Writer.Turn, search.Head.Time))]
             : throw new BackupException(BackupFault.NotFound, $"the backup has no volume '{Volume}', only {names}");
+    }
+
+    /// <summary>The point of the first volume that is old enough to have one.</summary>
+    /// <param name="volumes">Of one name, in the order of <see cref="ListAsync"/>.</param>
+    /// <exception cref="BackupException">The backup cannot be read, or has no such point.</exception>
+    public async Task<(PointSearch Search, FoundPoint Point)> FindAsync(List<PointSearch> volumes, CancellationToken cancellation)
+    {
+        foreach (var search in volumes)
+        {
+            if (await search.FindAsync(MayBePartial, cancellation) is { } point) return (search, point);
+            if (!IsTooEarlyFor(search)) break;
+        }
+
+        throw Explain(volumes[0]);
     }
 
     /// <summary>The volume's first point is later than the time, which is no error while there are other volumes.</summary>

@@ -45,17 +45,17 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
     /// <summary>Creates an inode with its content and its streams. It gets its name when it is complete.</summary>
     public IEnumerable<RestoreStep> Copy(RestorePlace place, RestoredInode inode, ulong source, InodeVersion past, PresentInode? replaced)
     {
-        yield return new Make(inode, past);
-        foreach (var step in Content(inode, source, past).Concat(CopyStreams(inode, source, past))) yield return step;
+        yield return new Make(inode, past) { Place = place };
+        foreach (var step in Content(inode, source, past).Concat(CopyStreams(place, inode, source, past))) yield return step;
         yield return new Link(place, inode, HistoryContent.StreamsOf(scope.Historical, source, past.Inode).Count, replaced);
     }
 
-    public IEnumerable<RestoreStep> CopyStreams(RestoredInode file, ulong source, InodeVersion past)
+    public IEnumerable<RestoreStep> CopyStreams(RestorePlace place, RestoredInode file, ulong source, InodeVersion past)
     {
         foreach (var link in HistoryContent.StreamsOf(scope.Historical, source, past.Inode))
         {
             var (inode, stream) = (new RestoredInode(), scope.ReadHistory(link.Inode));
-            yield return new Make(inode, stream, file, link.Name);
+            yield return new Make(inode, stream, file, link.Name) { Place = place, IsOfDirectory = past.Inode.IsDirectory };
             foreach (var step in Content(inode, link.Inode, stream)) yield return step;
         }
     }
@@ -110,7 +110,8 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
     }
 
     private bool MayHaveOtherLink(ulong source, InodeVersion past) =>
-        past.Inode.Links > 1 && !scope.Job.IsCopy && scope.Find(source) is { } other && scope.HasContentOf(other, source, past);
+        past.Inode.Links > 1 && scope.Job.FollowsInodes && scope.Find(source) is { } other
+        && scope.HasContentOf(other, source, past);
 
     /// <summary>
     /// The same file, if it keeps another name within the restored path. Otherwise the substitute, or without one the same file if it has

@@ -13,6 +13,8 @@ internal static class HistoryContent
         EqualityComparer<(Extent Extent, byte[]? Inline)>.Create((one, two) =>
             one.Extent with { Stamp = 0 } == two.Extent with { Stamp = 0 } && one.Inline.AsSpan().SequenceEqual(two.Inline));
 
+    public delegate bool SameContent(ulong source, in Inode then, ulong number, in Inode now);
+
     /// <summary>The extents of a file, in parts that are small enough for one mutation.</summary>
     public static IEnumerable<List<(Extent Extent, byte[]? Inline)>> Read(IRowReader rows, ulong number, long size)
     {
@@ -23,12 +25,14 @@ internal static class HistoryContent
     }
 
     /// <summary>True if two inodes have the same type, content and streams. Equal bytes in other slices count as different.</summary>
-    public static bool AreEqual(IRowReader past, ulong source, InodeVersion then, IRowReader present, ulong number, InodeVersion now)
+    /// <param name="isSame">True for two files, by their numbers and inodes, whose extents need no comparison.</param>
+    public static bool AreEqual(
+        IRowReader past, ulong source, InodeVersion then, IRowReader present, ulong number, InodeVersion now, SameContent isSame)
     {
         var (one, two) = (then.Inode, now.Inode);
-        return one.Type == two.Type && AreStreamsEqual(past, source, one, present, number, two) && one.Type switch
+        return one.Type == two.Type && AreStreamsEqual(past, source, one, present, number, two, isSame) && one.Type switch
         {
-            InodeType.File => AreBytesEqual(past, source, one, present, number, two),
+            InodeType.File => AreBytesEqual(past, source, one, present, number, two, isSame),
             InodeType.SymbolicLink => then.RowOf(RowKeys.TargetPrefix).SequenceEqual(now.RowOf(RowKeys.TargetPrefix)),
             InodeType.BlockDevice or InodeType.CharacterDevice => one.Device == two.Device,
             _ => true,
@@ -38,19 +42,21 @@ internal static class HistoryContent
     public static List<StreamLink> StreamsOf(IRowReader rows, ulong number, in Inode inode) =>
         (inode.Flags & InodeFlags.HasStreams) == 0 ? [] : StreamRows.List(rows, number);
 
-    private static bool AreStreamsEqual(IRowReader past, ulong source, in Inode then, IRowReader present, ulong number, in Inode now)
+    private static bool AreStreamsEqual(
+        IRowReader past, ulong source, in Inode then, IRowReader present, ulong number, in Inode now, SameContent isSame)
     {
         var (ones, twos) = (StreamsOf(past, source, then), StreamsOf(present, number, now));
         return ones.Count == twos.Count && ones.Zip(twos).All(pair =>
             pair.First.Name.AsSpan().SequenceEqual(pair.Second.Name)
             && InodeRows.TryGet(past, pair.First.Inode, out var one) && InodeRows.TryGet(present, pair.Second.Inode, out var two)
-            && AreBytesEqual(past, pair.First.Inode, one, present, pair.Second.Inode, two));
+            && AreBytesEqual(past, pair.First.Inode, one, present, pair.Second.Inode, two, isSame));
     }
 
-    private static bool AreBytesEqual(IRowReader past, ulong source, in Inode then, IRowReader present, ulong number, in Inode now)
+    private static bool AreBytesEqual(
+        IRowReader past, ulong source, in Inode then, IRowReader present, ulong number, in Inode now, SameContent isSame)
     {
         if (then.Size != now.Size) return false;
-        if (source == number && then.DataVersion == now.DataVersion) return true;
+        if (isSame(source, then, number, now)) return true;
 
         var ones = Read(past, source, then.Size).SelectMany(part => part);
         return ones.SequenceEqual(Read(present, number, now.Size).SelectMany(part => part), SameBytes);

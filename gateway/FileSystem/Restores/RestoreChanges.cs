@@ -23,6 +23,15 @@ internal sealed class RestoreChanges
     /// <summary>Names that are not restored or removed, because of files without history.</summary>
     public long Skipped { get; set; }
 
+    /// <summary>Files that are not restored, because a backup lacks their content.</summary>
+    public long Absent { get; private set; }
+
+    /// <summary>The first of them.</summary>
+    public List<string> AbsentPaths { get; } = [];
+
+    /// <summary>The content of the files that are made anew.</summary>
+    public long ContentBytes { get; set; }
+
     /// <summary>The first changes of each kind.</summary>
     public List<(RestoreChange Kind, string Path)> Paths { get; } = [];
 
@@ -58,6 +67,11 @@ internal sealed class RestoreChanges
     {
         _counts[(int)kind]--;
         Paths.Remove((kind, place.Path));
+    }
+
+    public void NoteAbsent(RestorePlace place)
+    {
+        if (Absent++ < PathsMax) AbsentPaths.Add(place.Path);
     }
 
     /// <param name="latest">The current or last state of the historical inode. Null if that is not known.</param>

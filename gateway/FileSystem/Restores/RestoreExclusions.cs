@@ -12,6 +12,8 @@ internal sealed class RestoreExclusions
     private readonly IVolumeStore _store;
     private readonly IRowReader _past;
     private readonly bool _areUsed;
+
+    /// <summary>Or of a backup, which has the excluded files too.</summary>
     private readonly bool _isOfSnapshot;
 
     /// <summary>The moment to which an undo returns; null for a preview.</summary>
@@ -24,8 +26,10 @@ internal sealed class RestoreExclusions
     {
         using var rows = store.OpenSnapshot();
         (_store, _past, _areUsed) = (store, past, ExclusionRows.AreUsed(rows));
-        _isOfSnapshot = _areUsed && Snapshot.ReadAll(rows).Exists(named => named.Number == job.Moment.Number);
-        _undo = _areUsed && job.Undo != 0 && PointInTime.TryFind(rows, job.Undo, out var undo) ? undo.Moment.Number : null;
+        _isOfSnapshot = job.Backup is not null || _areUsed && Snapshot.ReadAll(rows).Exists(named => named.Number == job.Moment.Number);
+        _undo = _areUsed && job is { Undo: not 0, Backup: null } && PointInTime.TryFind(rows, job.Undo, out var undo)
+            ? undo.Moment.Number
+            : null;
         _above = [.. ExclusionRows.List(rows).SelectMany(top => Ancestors.Attached(rows, top)).Select(one => one.Number)];
     }
 

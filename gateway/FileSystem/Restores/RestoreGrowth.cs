@@ -12,15 +12,18 @@ internal sealed class RestoreGrowth(IVolumeStore store, TimeProvider clock)
 {
     private readonly Dictionary<AccountId, (Int128 Bytes, long Files)> _growth = [];
 
-    public bool FitsQuotas
+    /// <summary>An account whose quota is too small, and what it would gain; null if all fits.</summary>
+    public (AccountId Account, Int128 Bytes, long Files)? FindExceeded()
     {
-        get
+        using var rows = store.OpenSnapshot();
+        var now = Timestamp.NanosecondsNow(clock);
+        foreach (var (id, (bytes, files)) in _growth)
         {
-            using var rows = store.OpenSnapshot();
-            var now = Timestamp.NanosecondsNow(clock);
-            return _growth.All(one => AccountRows.Get(rows, one.Key) is var account
-                && one.Value.Bytes <= account.Bytes.Remaining(now) && one.Value.Files <= account.Files.Remaining(now));
+            var account = AccountRows.Get(rows, id);
+            if (bytes > account.Bytes.Remaining(now) || files > account.Files.Remaining(now)) return (id, bytes, files);
         }
+
+        return null;
     }
 
     /// <summary>Counts an earlier version that gets a name.</summary>

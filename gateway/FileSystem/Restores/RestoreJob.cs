@@ -43,6 +43,15 @@ internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulon
     /// <summary>Null if the restore may exceed quotas. It counts only before the restore begins.</summary>
     public RestoreGrowth? Growth { get; init; }
 
+    /// <summary>Null for a restore from the history. Otherwise <see cref="Moment"/> is empty.</summary>
+    public BackupOrigin? Backup { get; init; }
+
+    /// <summary>
+    /// An inode of the source is the present one of its number, wherever that is now. That does not hold for a backup, whose volume may
+    /// have been restored or deleted since.
+    /// </summary>
+    public bool FollowsInodes => !IsCopy && Backup is null;
+
     /// <summary>Once it has begun: it fills the directory of a new claim, so there is nothing to undo.</summary>
     public bool Fills => IsCopy && Undo == 0;
 
@@ -61,18 +70,19 @@ internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulon
         {
             Undo = BinaryPrimitives.ReadInt64LittleEndian(row[34..]),
             FirstNew = BinaryPrimitives.ReadUInt64LittleEndian(row[42..]),
+            Backup = BackupOrigin.Find(rows),
         };
         return job with { KeepsPermissions = rows.TryGet(RowKeys.RestoreKeeps, out var keeps) && keeps.SequenceEqual(job.ToKeepsRow()) };
     }
 
     /// <summary>True for a restore that would have to replace <c>/claims</c>, or the directory of a claim.</summary>
-    public bool ReplacesClaims(IVolumeStore present, IVolumeStore past)
+    public bool ReplacesClaims(IVolumeStore present, Func<IRowView> openPast)
     {
         using var rows = present.OpenSnapshot();
         var top = ClaimRows.Top(rows);
         if (top == 0) return false;
 
-        using var then = past.OpenSnapshot();
+        using var then = openPast();
         if (Directory == 0) return InodeRows.TryGetLink(then, InodeId.RootInode, ClaimRows.TopName, out var link) && link.Inode != top;
 
         return ClaimRows.Pins(rows, Directory, Name)

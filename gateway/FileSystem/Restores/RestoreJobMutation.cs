@@ -18,12 +18,14 @@ internal sealed class RestoreJobMutation(RestoreJob? job) : Mutation
         {
             context.Delete(RowKeys.RestoreJob);
             if (context.TryGet(RowKeys.RestoreKeeps, out _)) context.Delete(RowKeys.RestoreKeeps);
+            if (context.TryGet(RowKeys.RestoreBackup, out _)) context.Delete(RowKeys.RestoreBackup);
         }
         else if (!job.IsCopy || job.Fills || !InodeRows.TryGetLink(context, job.Directory, job.Name, out _))
         {
             Begun = job with { FirstNew = InodeRows.GetCounters(context).NextInode };
             context.Put(RowKeys.RestoreJob, Begun.ToRow());
             if (job.KeepsPermissions) context.Put(RowKeys.RestoreKeeps, job.ToKeepsRow());
+            if (job.Backup is { } origin) context.Put(RowKeys.RestoreBackup, origin.ToRow());
         }
     }
 }

@@ -25,12 +25,17 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         if (!steps.OfType<Fill>().All(fill => RestoredRows.HasContent(context, fill)))
             return new ChangeResult { Status = FileStatus.Stale };
 
+        // The nodes collect the unreferenced slices of earlier epochs.
+        if (steps.OfType<Attach>().SelectMany(attach => attach.Slices).Any(slice => slice.Id.Epoch != context.Epoch))
+            return new ChangeResult { Status = FileStatus.Unavailable };
+
         foreach (var step in steps)
         {
             switch (step)
             {
                 case Make make: RestoredRows.Make(context, make); break;
                 case Fill fill: RestoredRows.Fill(context, fill); break;
+                case Attach attach: Run(context, attach); break;
                 case Link link: Run(context, link); break;
                 case Unlink unlink: Run(context, unlink); break;
                 case Reset reset: Run(context, reset); break;
@@ -56,6 +61,12 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         InodeRows.TryGet(context, number, out var inode)
             ? inode
             : throw new InvalidDataException("A directory entry refers to a missing inode.");
+
+    private static void Run(MutationContext context, Attach step)
+    {
+        if (InodeRows.TryGet(context, step.Part.Inode.Number, out _)) RestoredRows.Fill(context, step.Part);
+        else foreach (var slice in step.Slices) new AbandonMutation(slice).Execute(context);
+    }
 
     private void Run(MutationContext context, Link step)
     {

@@ -27,7 +27,7 @@ internal sealed class RestorePlan
 
     /// <summary>When the steps have ended: AccessDenied or QuotaExceeded if the user of the restore may not take them all.</summary>
     public FileStatus Outcome => Changes.Refused is not null ? FileStatus.AccessDenied
-        : Growth is { FitsQuotas: false } ? FileStatus.QuotaExceeded
+        : Growth?.FindExceeded() is not null ? FileStatus.QuotaExceeded
         : FileStatus.Ok;
 
     private RestoreRights? Rights => _scope.Job.Rights;
@@ -76,6 +76,17 @@ internal sealed class RestorePlan
             yield break;
         }
 
+        if (_scope.IsAbsent(source, past, present))
+        {
+            Changes.NoteAbsent(place);
+            yield break;
+        }
+
+        yield return new Descend(Entry(place, source, past, present));
+    }
+
+    private IEnumerable<RestoreStep> Entry(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
+    {
         past = _kept?.Apply(place, source, past, present) ?? past;
         if (Rights?.AllowsEntry(_scope, place, source, past, present) == false) yield return new Refuse(place);
         if (!past.Inode.IsDirectory) CountFile(place, source, past, present);
@@ -108,7 +119,7 @@ internal sealed class RestorePlan
     {
         var stays = present is { IsDirectory: true } && (present.Number == source || place.IsTop || _scope.Exclusions.Pins(present));
         var moves = false;
-        if (!stays && !_scope.Job.IsCopy && _scope.Find(source) is not null)
+        if (!stays && _scope.Job.FollowsInodes && _scope.Find(source) is not null)
         {
             yield return new Commit();
             moves = _scope.IsMovable(source);
@@ -180,7 +191,7 @@ internal sealed class RestorePlan
         if (!hasStreams)
         {
             yield return new RemoveStreams(inode, present.Streams);
-            yield return new Descend(_files.CopyStreams(inode, source, past));
+            yield return new Descend(_files.CopyStreams(place, inode, source, past));
         }
 
         yield return new Descend(Entries(place, inode, source));

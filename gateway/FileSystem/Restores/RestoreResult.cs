@@ -30,11 +30,23 @@ internal sealed record RestoreResult(FileStatus Status)
     public string Missing { get; init; } = "";
 
     public RestoreChanges Changes { get; init; } = new();
+
+    /// <summary>With InputOutput: why the backup cannot be read.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>False if nothing was changed, or if a backup was restored into a volume without history.</summary>
+    public bool CanBeUndone { get; init; }
 }
 
 /// <summary>What the record of a job keeps about a restore. The names of the properties are stored.</summary>
 internal sealed record RestoreSummary(long Second, bool Replaces, bool KeepsPermissions, long Files = 0)
 {
+    /// <summary>The short id of the point, if it reads a backup.</summary>
+    public string? Point { get; init; }
+
+    /// <inheritdoc cref="RestoreChanges.Absent"/>
+    public long Absent { get; init; }
+
     public static RestoreSummary Of(JobRecord job) => JsonSerializer.Deserialize<RestoreSummary>(job.Detail!, JsonSerializerOptions.Web)!;
 
     public string ToJson() => JsonSerializer.Serialize(this, JsonSerializerOptions.Web);
@@ -48,6 +60,12 @@ internal sealed record RestoreOrder(string Path, long? Second, string? Snapshot 
 {
     /// <inheritdoc cref="JobRecord.Tag"/>
     public string? Tag { get; init; }
+
+    /// <summary>The source instead of the history. The caller disposes it.</summary>
+    public IBackedUpFiles? Backup { get; init; }
+
+    /// <summary>Counts a dry run against the quotas; null for none.</summary>
+    public RestoreGrowth? Growth { get; init; }
 
     /// <summary>Only reports what would change.</summary>
     public bool IsDryRun { get; init; }

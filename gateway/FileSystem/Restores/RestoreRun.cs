@@ -2,16 +2,19 @@ using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Tables;
+using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>Executes the plan of one restore.</summary>
-internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob job)
+/// <param name="backup">Null for a restore from the history.</param>
+internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob job, IBackedUpFiles? backup = null)
 {
     private const int BytesPerMutation = 1 << 20;
 
     private readonly RestoredOpens _opens = new(opens);
     private readonly RestoredQuotas _quotas = new(tree, job);
+    private readonly BackupCopy? _copy = backup is null ? null : new(tree, backup);
     private List<RestoreStep> _batch = [];
     private RestoreScope? _scope;
     private int _bytes;
@@ -44,14 +47,15 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
         Func<RestoreStep, ValueTask<FileStatus>> take, bool counts, CancellationToken cancellation)
     {
         await Job.YieldThread();
-        var outcome = tree.Store.OpenHistory(job.Moment, out var opened);
+        var opened = backup?.OpenRows();
+        var outcome = opened is null ? tree.Store.OpenHistory(job.Moment, out opened) : StoreOutcome.Ok;
         using var past = opened;
         if (past is null) return StoreStatus.Of(outcome);
         if (!InodeRows.TryGet(past, job.Source, out _)) return FileStatus.Stale;
 
-        var plan = new RestorePlan(_scope = new RestoreScope(tree.Store, past, job), tree.Sids);
+        var plan = new RestorePlan(_scope = new RestoreScope(tree.Store, past, job, backup), tree.Sids);
         (Changes, _total) = (plan.Changes, counts ? _scope.CountNames(cancellation) : 0);
-        foreach (var step in plan.Steps(cancellation))
+        foreach (var step in Prepare(plan.Steps(cancellation)))
         {
             if (job.Rights is not null && await FindOpenAsync(step, cancellation) is { } open)
             {
@@ -66,6 +70,12 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
 
         return plan.Outcome;
     }
+
+    private IEnumerable<RestoreStep> Prepare(IEnumerable<RestoreStep> steps) => _copy is null ? steps : steps.SelectMany(step =>
+    {
+        Changes.ContentBytes += (step as RestoreStep.Fill)?.ContentBytes ?? 0;
+        return _copy.Prepare(step);
+    });
 
     private bool IsServed(RestorePlace place) => tree.Names.Roots.Reserves(place.Name, () => place.Path);
 
@@ -103,12 +113,19 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
     {
         if (_batch.Count == 0) return FileStatus.Ok;
 
-        var mutation = new RestoreMutation(tree.Mutations.Volume, _batch, _opens) { KeepsPermissions = job.KeepsPermissions };
-        var result = await tree.Mutations.RunAsync(mutation, cancellation);
+        // Once slices were written, it must be known whether rows refer to them.
+        var status = await (_copy?.CommitAsync(_batch, Changes, steps => ExecuteAsync(steps, CancellationToken.None), cancellation)
+            ?? ExecuteAsync(_batch, cancellation));
         (_batch, _bytes) = ([], 0);
         _scope!.ForgetAncestry();
-        if (result.Status == FileStatus.Ok) await _opens.FollowAsync();
+        if (status == FileStatus.Ok) await _opens.FollowAsync();
         await Job.YieldThread();
-        return result.Status;
+        return status;
+    }
+
+    private async Task<FileStatus> ExecuteAsync(List<RestoreStep> steps, CancellationToken cancellation)
+    {
+        var mutation = new RestoreMutation(tree.Mutations.Volume, steps, _opens) { KeepsPermissions = job.KeepsPermissions };
+        return (await tree.Mutations.RunAsync(mutation, cancellation)).Status;
     }
 }

@@ -6,7 +6,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>What the plan of a restore reads: the historical rows, and the current ones as they are committed at each call.</summary>
-internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJob job)
+/// <param name="backup">Null for a restore from the history.</param>
+internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJob job, IBackedUpFiles? backup = null)
 {
     private const int EntriesPerRead = 500;
 
@@ -41,7 +42,12 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
         return ClaimRows.Pins(rows, directory.Number, name);
     }
 
-    public bool WasThere(ulong number) => InodeRows.TryGet(past, number, out _);
+    public bool WasThere(ulong number) => number < job.FirstNew && InodeRows.TryGet(past, number, out _);
+
+    /// <summary>True for a file that would have to be copied from a backup, which lacks a part of it.</summary>
+    public bool IsAbsent(ulong source, InodeVersion then, PresentInode? present) =>
+        backup is not null && !then.Inode.IsDirectory && !FileExtents.SlicesOf(past, source, then.Inode).All(backup.Has)
+        && !(present?.Number == source && HasContentOf(present, source, then));
 
     public PresentInode? Find(ulong number)
     {
@@ -57,13 +63,14 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
         return InodeRows.TryGetLink(rows, directory, name, out var link) ? Find(rows, link.Inode) : null;
     }
 
-    /// <summary>An inode as it is now, or with its last permissions if it was deleted. Null for a copy, which has no predecessor.</summary>
+    /// <summary>An inode as it is now, or with its last permissions if it was deleted. Null for a copy from the history.</summary>
     public InodeVersion? FindLatest(ulong number)
     {
-        if (job.IsCopy) return null;
+        if (job.IsCopy && backup is null) return null;
 
         using var rows = store.OpenSnapshot();
-        return InodeVersion.Read(new LatestRows(rows, null), number);
+        var latest = InodeVersion.Read(new LatestRows(rows, null), number);
+        return backup is null || latest?.Inode.Generation == ReadHistory(number).Inode.Generation ? latest : null;
     }
 
     /// <summary>The directory in which an inode is now, or last was; 0 if that is not known.</summary>
@@ -100,11 +107,11 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     public bool HasContentOf(PresentInode present, ulong source, InodeVersion then)
     {
         using var rows = store.OpenSnapshot();
-        return HistoryContent.AreEqual(past, source, then, rows, present.Number, present.Version);
+        return HistoryContent.AreEqual(past, source, then, rows, present.Number, present.Version, IsSame);
     }
 
     public IEnumerable<(byte[] Name, NameLink Link)> ListHistory(ulong directory) =>
-        List(cookie => InodeRows.ListEntries(past, directory, EntriesPerRead, cookie));
+        List(cookie => InodeRows.ListEntries(past, directory, EntriesPerRead, cookie)).Select(entry => Check(directory, entry));
 
     public IEnumerable<(byte[] Name, NameLink Link)> ListPresent(ulong directory) => List(cookie =>
     {
@@ -126,13 +133,13 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
 
     /// <summary>True for a directory that was below the restored one then. It is moved back.</summary>
     public bool IsWanted(ulong directory) =>
-        !job.IsCopy && directory != job.Source && directory != Top.Number
+        job.FollowsInodes && directory != job.Source && directory != Top.Number
         && Ancestors.Attached(past, directory).Any(one => one.Number == job.Source) && !Exclusions.Pins(directory);
 
     /// <summary>True for a current directory that can be moved without changing anything outside the restored one.</summary>
     public bool IsMovable(ulong directory)
     {
-        if (job.IsCopy || directory == Top.Number || Exclusions.Pins(directory)) return false;
+        if (!job.FollowsInodes || directory == Top.Number || Exclusions.Pins(directory)) return false;
 
         using var rows = store.OpenSnapshot();
         return Ancestors.Attached(rows, directory).Any(one => one.Number == Top.Number || (one.Inode.Flags & InodeFlags.IsUnnamed) != 0);
@@ -142,7 +149,25 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     public bool CanReturn(ulong directory)
     {
         using var rows = store.OpenSnapshot();
-        return !job.IsCopy && !InodeRows.TryGet(rows, directory, out _) && Tombstone.TryGet(rows, directory, out _);
+        return job.FollowsInodes && !InodeRows.TryGet(rows, directory, out _) && Tombstone.TryGet(rows, directory, out _);
+    }
+
+    // The data version of a restored site may repeat one of the old site. What this job has copied has other slices than its source.
+    private bool IsSame(ulong source, in Inode then, ulong number, in Inode now) => then.DataVersion == now.DataVersion && (backup is null
+        ? source == number
+        : (then.BirthTime, then.ModifyTime) == (now.BirthTime, now.ModifyTime)
+            && (number >= job.FirstNew || source == number && then.ChangeTime == now.ChangeTime));
+
+    // Whoever has the key of a backup can forge its rows. They must not give the volume a name that no client can use, or an endless tree.
+    private (byte[] Name, NameLink Link) Check(ulong directory, (byte[] Name, NameLink Link) entry)
+    {
+        if (backup is null) return entry;
+
+        var (name, inode) = (entry.Name, ReadHistory(entry.Link.Inode).Inode);
+        return FileName.Check(name) == FileStatus.Ok && !FileName.IsDot(name) && !FileName.IsDotDot(name) && !inode.IsStream
+            && (!inode.IsDirectory || inode.Parent == directory && entry.Link.Inode != InodeId.RootInode)
+            ? entry
+            : throw new InvalidDataException("A directory entry is malformed.");
     }
 
     private static PresentInode? Find(IRowReader rows, ulong number) =>

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Tables;
+using Gateway.Replication.Slices;
 
 namespace Gateway.FileSystem.Restores;
 
@@ -24,12 +26,41 @@ internal abstract record RestoreStep(int Bytes)
     /// <param name="Inode">If it has a number, that of a deleted directory that is restored.</param>
     /// <param name="File">With <paramref name="StreamName"/>, the file whose stream it is.</param>
     public sealed record Make(RestoredInode Inode, InodeVersion Historical, RestoredInode? File = null, byte[]? StreamName = null)
-        : RestoreStep(InodeBytes + Historical.RowBytes);
+        : RestoreStep(InodeBytes + Historical.RowBytes)
+    {
+        /// <summary>The name that it will get, or that of the inode whose stream it is.</summary>
+        public required RestorePlace Place { get; init; }
+
+        /// <summary>It is a stream of a directory.</summary>
+        public bool IsOfDirectory { get; init; }
+    }
 
     /// <summary>Adds a part of the content to a new inode.</summary>
     /// <param name="Source">The file that had the content.</param>
     public sealed record Fill(RestoredInode Inode, ulong Source, List<(Extent Extent, byte[]? Inline)> Extents)
-        : RestoreStep(InodeBytes + Extents.Sum(one => 200 + (one.Inline?.Length ?? 0)));
+        : RestoreStep(InodeBytes + Extents.Sum(one => 200 + (one.Inline?.Length ?? 0)))
+    {
+        public long ContentBytes => Extents.Sum(one => (long)one.Extent.Length);
+
+        public IEnumerable<Extent> InSlices => Extents.Select(one => one.Extent).Where(one => !one.IsInline);
+    }
+
+    /// <summary>A <see cref="Fill"/> whose slices are in a backup. Its content counts too, so that a batch copies 64 MiB at most.</summary>
+    /// <param name="Made">The step that has made its inode.</param>
+    public sealed record Fetch(Fill Part, Make Made) : RestoreStep(Part.Bytes + (int)(Part.ContentBytes / 64))
+    {
+        /// <summary>By the slice in the backup: its extents, which refer to the copy.</summary>
+        public ConcurrentDictionary<SliceRef, Extent[]> Copies { get; } = new(concurrencyLevel: 1, capacity: 1);
+
+        /// <summary>The inode that gets a name.</summary>
+        public RestoredInode Owner => Made.File ?? Made.Inode;
+    }
+
+    /// <summary>A <see cref="Fill"/> whose slices were written for it, and have no other reference.</summary>
+    public sealed record Attach(Fill Part) : RestoreStep(Part.Bytes)
+    {
+        public IEnumerable<SliceRef> Slices => Part.InSlices.Select(one => one.Slice).Distinct();
+    }
 
     /// <summary>Links an inode to a name, replacing an existing entry. A directory is moved from its other location.</summary>
     /// <param name="Streams">The number of streams of the inode.</param>

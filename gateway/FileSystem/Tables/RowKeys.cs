@@ -82,6 +82,9 @@ internal static class RowKeys
     /// <summary>Beside the row of a restore that keeps the present permissions.</summary>
     public static ReadOnlySpan<byte> RestoreKeeps => "#restore-keeps"u8;
 
+    /// <summary>Beside the row of a restore that reads a backup.</summary>
+    public static ReadOnlySpan<byte> RestoreBackup => "#restore-backup"u8;
+
     /// <summary>Counts the changes of which directories limit which.</summary>
     public static ReadOnlySpan<byte> Limits => "#limits"u8;
 

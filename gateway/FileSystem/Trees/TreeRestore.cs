@@ -2,12 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Restores;
+using Gateway.Replication.Backups;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Trees;
 
-/// <summary>Restores files from history, one restore at a time (ADR 31). Thread-safe.</summary>
+/// <summary>Restores files from history or from a backup, one restore at a time (ADR 31, ADR 71). Thread-safe.</summary>
 [SuppressMessage("Usage", "CA2213", Justification = "The semaphore has no wait handle, and requests may outlive the tree.")]
 internal sealed class TreeRestore : IAsyncDisposable
 {
@@ -16,6 +17,10 @@ internal sealed class TreeRestore : IAsyncDisposable
 
     /// <summary>Held while a snapshot is taken or deleted. A restore takes it after its turn, so snapshots do not queue.</summary>
     private readonly SemaphoreSlim _snapshots = new(1);
+
+    /// <summary>The background work may resume a restore before the volume is fully open.</summary>
+    private readonly TaskCompletionSource<Func<BackupOrigin, CancellationToken, Task<IBackedUpFiles>>> _reopen =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private readonly HistoryTrees _trees;
     private readonly TimeProvider _clock;
@@ -37,6 +42,8 @@ internal sealed class TreeRestore : IAsyncDisposable
     private FileTree Tree => _trees.Present;
 
     private IVolumeStore Store => _trees.Store;
+
+    private bool HasHistory => Tree.History!.IsKept;
 
     private long Now => _clock.GetUtcNow().ToUnixTimeSeconds();
 
@@ -68,6 +75,9 @@ internal sealed class TreeRestore : IAsyncDisposable
         },
         FileStatus.Unavailable,
         cancellation);
+
+    /// <summary>Says how to open the point of an interrupted restore, which waits until then. Call once.</summary>
+    public void UseBackups(Func<BackupOrigin, CancellationToken, Task<IBackedUpFiles>> reopen) => _reopen.SetResult(reopen);
 
     /// <summary>The result of a resumed restore, returned once. Null if none has finished since the last call.</summary>
     public RestoreResult? TakeResumed() => Interlocked.Exchange(ref _resumed, null);
@@ -155,10 +165,10 @@ internal sealed class TreeRestore : IAsyncDisposable
         return FileStatus.Ok;
     }
 
-    /// <summary>A walk of the restore that has the turn. That of a user keeps snapshots waiting for the given time only.</summary>
+    /// <summary>A walk of the restore that has the turn. That of a user or from a backup holds up snapshots only for a time.</summary>
     private async Task<FileStatus> WalkAsync(RestoreJob job, TimeSpan wait, Func<Task<FileStatus>> walk)
     {
-        if (job.Rights is null) return await walk();
+        if (job is { Rights: null, Backup: null }) return await walk();
 
         using var limit = new CancellationTokenSource(wait, _clock);
         var walking = Task.Run(walk);
@@ -183,7 +193,7 @@ internal sealed class TreeRestore : IAsyncDisposable
         if (job is null || (order.IsByRoot && !order.IsDryRun)) return (result, job, replaced);
 
         // Buffered writes count as changes.
-        var (status, run) = (await Tree.FlushAsync(), new RestoreRun(Tree, Tree.Opens, job));
+        var (status, run) = (await Tree.FlushAsync(), new RestoreRun(Tree, Tree.Opens, job, order.Backup));
         if (status == FileStatus.Ok) status = await (order.IsDryRun ? CompareAsync() : WalkAsync(job, TimeSpan.Zero, CompareAsync));
         return (result with { Status = status, Changes = run.Changes }, status == FileStatus.Ok ? job : null, replaced);
 
@@ -203,7 +213,7 @@ internal sealed class TreeRestore : IAsyncDisposable
         if (flushed != FileStatus.Ok) return result with { Status = flushed };
         await PassAsync(Now, linked.Token);
 
-        var work = new Work(this, job with { Undo = _lastUndo = Now }, result, order.Tag);
+        var work = new Work(this, job with { Undo = _lastUndo = Now }, result, order.Tag) { Backup = order.Backup };
         await Tree.Jobs.RunAsync(work);
         return work.Result;
     }
@@ -223,20 +233,28 @@ internal sealed class TreeRestore : IAsyncDisposable
         : Job(new JobRecord(JobKind.Restore, job.Undo, job.Path)
         {
             Tag = tag,
-            Undo = job.Undo,
-            Detail = new RestoreSummary(job.Second, found?.Replaces ?? !job.IsCopy, job.KeepsPermissions).ToJson(),
+            Undo = job.Backup is null || job.IsCopy || found?.Replaces == false || owner.HasHistory ? job.Undo : 0,
+            Detail = new RestoreSummary(job.Second, found?.Replaces ?? !job.IsCopy, job.KeepsPermissions)
+            {
+                Point = job.Backup?.Point.ToShortString(),
+            }.ToJson(),
         })
     {
         private readonly RestoreJobMutation _begin = new(job);
         private RestoreRun? _run;
+        private bool _hasRun;
 
         public RestoreResult Result { get; private set; } = found ?? new(FileStatus.Ok) { Path = job.Path, Second = job.Second };
+
+        /// <summary>Null if the job opens its backup itself, or has none.</summary>
+        public IBackedUpFiles? Backup { private get; init; }
 
         public override bool NeedsSpace => !IsResumed;
 
         public override (long Done, long Total) Progress => _run?.Progress ?? default;
 
-        public override string Detail => (RestoreSummary.Of(Record) with { Files = _run?.Changes.Files ?? 0 }).ToJson();
+        public override string Detail =>
+            (RestoreSummary.Of(Record) with { Files = _run?.Changes.Files ?? 0, Absent = _run?.Changes.Absent ?? 0 }).ToJson();
 
         private bool IsResumed { get; } = found is null;
 
@@ -252,18 +270,40 @@ internal sealed class TreeRestore : IAsyncDisposable
 
         public override Task<FileStatus> RunAsync(CancellationToken cancellation)
         {
-            (owner._lastUndo, _run) = (Order.Undo, new RestoreRun(owner.Tree, owner.Tree.Opens, Order));
-            return owner.WalkAsync(Order, SnapshotWait, () => _run.ApplyAsync(cancellation));
+            (owner._lastUndo, _hasRun) = (Order.Undo, true);
+            return owner.WalkAsync(Order, SnapshotWait, () => Order.Backup is { } origin ? CopyAsync(origin) : ApplyAsync(null));
+
+            Task<FileStatus> ApplyAsync(IBackedUpFiles? backup) =>
+                (_run = new RestoreRun(owner.Tree, owner.Tree.Opens, Order, backup)).ApplyAsync(cancellation);
+
+            async Task<FileStatus> CopyAsync(BackupOrigin origin)
+            {
+                try
+                {
+                    var reopen = Backup is null ? await owner._reopen.Task.WaitAsync(cancellation) : null;
+                    await using var reopened = reopen is null ? null : await reopen(origin, cancellation);
+                    return await ApplyAsync(Backup ?? reopened);
+                }
+                catch (Exception error) when (error is BackupException or InvalidDataException)
+                {
+                    Result = Result with { Problem = $"the backup cannot be read: {error.Message}" };
+                    return FileStatus.InputOutput;
+                }
+            }
         }
+
+        public override string Explain(FileStatus failure) => Result.Problem ?? base.Explain(failure);
 
         public override void End(MutationContext rows) => new RestoreJobMutation(null).Execute(rows);
 
         public override async Task FinishAsync(FileStatus outcome)
         {
             Result = Result with { Status = outcome, Undo = Record.Id == 0 ? 0 : Order.Undo, Changes = _run?.Changes ?? Result.Changes };
-            if (_run is null || outcome == FileStatus.Unavailable) return;
+            Result = Result with { CanBeUndone = Record is { Id: not 0, Undo: not 0 } };
+            if (!_hasRun || outcome == FileStatus.Unavailable) return;
 
-            if (outcome != FileStatus.Ok) await owner.Tree.Mutations.EndAllUnnamedAsync();
+            // A file that was being copied, or is damaged in the backup, has got no name.
+            if (outcome != FileStatus.Ok || Order.Backup is not null) await owner.Tree.Mutations.EndAllUnnamedAsync();
             if (IsResumed) owner._resumed = Result with { Replaces = RestoreSummary.Of(Record).Replaces };
         }
     }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using Gateway.Cluster.Records;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Restores;
 using Gateway.FileSystem.Trees;
 using Gateway.Identity.Users;
 using Gateway.Network.Sockets;
@@ -62,6 +63,9 @@ internal sealed class FileServer(
 
     /// <inheritdoc cref="FileTreeOptions.Allows"/>
     public Func<FormatNeed, bool> Allows { private get; init; } = _ => true;
+
+    /// <summary>Opens the point from which a restore into the named volume was interrupted.</summary>
+    public Func<string, BackupOrigin, CancellationToken, Task<IBackedUpFiles>>? ReopenBackup { private get; set; }
 
     /// <summary>Returns true for a volume that belongs at this gateway, so that its clients should wait for it here.</summary>
     public Func<string, bool> IsExpected { private get; set; } = _ => false;
@@ -384,9 +388,11 @@ internal sealed class FileServer(
             AddLoop = work => Loops.Add($"{work} in volume {volume}", _logger),
             RootOwner = Roots is not null && FileTree.IsNew(store) ? await Roots.FindOwnerAsync(volume, cancellation) : 0,
         };
-        return await FileTree.OpenAsync(
+        var tree = await FileTree.OpenAsync(
             store, treeOptions, time, loggers.CreateLogger<FileTree>(), Audit?.ListenerOf(volume),
             users.SidsOf(_options.SidAuthority ?? secret.Cluster), cancellation);
+        if (ReopenBackup is { } reopen) tree.History?.Restore.UseBackups((origin, stop) => reopen(volume, origin, stop));
+        return tree;
     }
 
     private async Task OfferAsync(string volume, FileTree tree, CancellationToken cancellation)

@@ -23,6 +23,7 @@ internal static class BackupRoutes
             .AtOwner().Answers(call => call.Operations.Backups.SyncAsync(call["name"], call["volume"], call.Aborted)),
         new Route("POST volumes/{volume}/backups/{name}/verify?all", Role.Operator, "backup verify", "Check the backup now").AtOwner()
             .Answers(call => call.Operations.Backups.VerifyAsync(call["name"], call["volume"], call.Read("all", false), call.Aborted)),
+        .. RetrievalRoutes.All,
         new Route("POST restored-site/resume", Role.Administrator, "backup resume", "Make a restored site the real one")
             .Does(call => call.Operations.Backups.ResumeAsync(call.Aborted)),
         new Route("PUT restored-site/source", Role.Administrator, "backup source", "Change where a restored site finds its backup")

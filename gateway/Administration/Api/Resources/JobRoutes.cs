@@ -61,8 +61,8 @@ internal static class JobRoutes
     private static JobReport Describe(ApiCall call, JobRecord job)
     {
         var mask = new PathMask(call);
-        var restore = job.Kind == JobKind.Restore && RestoreSummary.Of(job) is var (second, replaces, keeps, files)
-            ? new RestoreJobReport(DateTimeOffset.FromUnixTimeSeconds(second), replaces, keeps, files)
+        var restore = job.Kind == JobKind.Restore && RestoreSummary.Of(job) is (var second, var replaces, var keeps, var files) one
+            ? new RestoreJobReport(DateTimeOffset.FromUnixTimeSeconds(second), replaces, keeps, files, one.Point, one.Absent)
             : null;
         return new JobReport(
             job.Id, job.Kind, job.Path.Length == 0 ? "/" : mask.Apply(call["volume"], job.Path), job.State, job.Began, job.Ended, job.Done,
@@ -100,4 +100,7 @@ internal sealed record JobReport(
 /// <param name="Replaces">False if nothing had the path before.</param>
 /// <param name="KeepsPermissions">Only names and content come back.</param>
 /// <param name="Files">When it is done: all files and links that the path has.</param>
-internal sealed record RestoreJobReport(DateTimeOffset At, bool Replaces, bool KeepsPermissions, long Files);
+/// <param name="Point">The id of the point, if it reads a backup.</param>
+/// <param name="Absent">Files that are not restored, because the backup lacks their content.</param>
+internal sealed record RestoreJobReport(
+    DateTimeOffset At, bool Replaces, bool KeepsPermissions, long Files, string? Point = null, long Absent = 0);

@@ -59,7 +59,7 @@ internal static class RestoreRoutes
             ? second
             : null;
 
-    private static RestoreDifference Describe(ApiCall call, RestoreResult done)
+    public static RestoreDifference Describe(ApiCall call, RestoreResult done)
     {
         var (changes, mask) = (done.Changes, new PathMask(call));
         var paths = changes.Paths.Select(one => new RestoredPath(one.Kind, Mask(one.Path))).Distinct();

@@ -28,6 +28,12 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
     /// <summary>With the volumes that are served here.</summary>
     public List<BackupReport> List() => [.. Keeper.Backups.Select(Describe)];
 
+    public async Task<BackupEntry> FindAsync(string name, CancellationToken cancellation)
+    {
+        await Keeper.ReadAsync(cancellation);
+        return Keeper.Backups.Find(backup => backup.Name == name) ?? throw OperationException.NotFound("backup", name);
+    }
+
     /// <summary>Tests the place, and begins a backup there or takes over the one that it has.</summary>
     public async Task<AddedBackup> AddAsync(NewBackup asked, CancellationToken cancellation)
     {
@@ -227,12 +233,6 @@ internal sealed partial class BackupOperations(GatewayParts gateway)
     {
         await _record.ChangeAsync(known => change(known ?? new()), cancellation);
         await Keeper.ReadAsync(cancellation);
-    }
-
-    private async Task<BackupEntry> FindAsync(string name, CancellationToken cancellation)
-    {
-        await Keeper.ReadAsync(cancellation);
-        return Keeper.Backups.Find(backup => backup.Name == name) ?? throw OperationException.NotFound("backup", name);
     }
 
     // A run ends when its volume moves, or a setting changes. The first one after a restore may change a setting itself.

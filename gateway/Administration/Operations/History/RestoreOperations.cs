@@ -58,7 +58,7 @@ internal sealed class RestoreOperations(GatewayParts gateway)
         _ => new(FileErrors.CodeOf(done.Status), Describe(done, order)),
     };
 
-    private static string Describe(RestoreResult done, RestoreOrder order) => done.Status switch
+    public static string Describe(RestoreResult done, RestoreOrder order) => done.Status switch
     {
         FileStatus.NoEntry => ExplainMissing(done, order),
         FileStatus.PathNotFound =>

@@ -19,10 +19,10 @@ public sealed class BackupRoutesTests : CommandFixture
         Directory.Delete(_disk, recursive: true);
     }
 
-    [TestCase("none", "403 403 403 403 403 403 403 403 403")]
-    [TestCase("viewer", "200 403 403 403 403 403 403 403 403")]
-    [TestCase("operator", "200 200 200 403 403 403 403 403 403")]
-    [TestCase("administrator", "200 200 200 200 204 409 409 409 204")]
+    [TestCase("none", "403 403 403 403 403 403 403 403 403 403 403")]
+    [TestCase("viewer", "200 403 403 403 403 403 403 403 403 403 403")]
+    [TestCase("operator", "200 200 200 403 403 403 403 403 403 403 403")]
+    [TestCase("administrator", "200 200 200 200 204 409 409 409 404 404 204")]
     public async Task Each_role_may_do_its_part(string role, string expected)
     {
         await AddAsync();
@@ -31,7 +31,8 @@ public sealed class BackupRoutesTests : CommandFixture
         [
             ("GET backups", null), ("POST volumes/files/backups/usb/sync", null), ("POST volumes/files/backups/usb/verify?all=true", null), ("GET backup-key", null),
             ("PATCH backups/usb", new { monthly = 1 }), ("POST backups", new { location = $"{_disk}/usb" }), ("POST restored-site/resume", null),
-            ("PUT restored-site/source", new { location = $"{_disk}/usb" }), ("DELETE backups/usb", null),
+            ("PUT restored-site/source", new { location = $"{_disk}/usb" }), ("POST volumes/files/backups/usb/retrieve", new { path = "/none" }),
+            ("POST volumes/files/backups/usb/retrieve/preview", new { path = "/none" }), ("DELETE backups/usb", null),
         ];
         foreach (var (operation, body) in requests) statuses.Add(await StatusAsync(operation, body, token));
         Assert.That(string.Join(' ', statuses), Is.EqualTo(expected));

@@ -30,6 +30,28 @@ public sealed class RandomRestoreTests : QuotaFixture
         }
     }
 
+    [Test]
+    public async Task A_backup_makes_the_volume_exactly_what_it_was([Range(1, 12)] int seed)
+    {
+        var (random, states) = (new Random(seed), new List<(MemoryBackup Backup, string Text, long Inodes)>());
+        for (var round = 0; round < 6; round++)
+        {
+            for (var step = 0; step < 40; step++) await ChangeAsync(random);
+            await SettleAsync();
+            states.Add((await MemoryBackup.TakeAsync(Store), await DescribeAsync(Tree.Root), await CountInodesAsync()));
+            if (round < 2) continue;
+
+            var wanted = states[random.Next(states.Count)];
+            var order = new RestoreOrder("/", null) { Backup = wanted.Backup };
+            var (dryRun, restored) = (await RestoreAsync(order with { IsDryRun = true }), await RestoreAsync(order));
+            Assert.That(restored.Status, Is.EqualTo(FileStatus.Ok));
+            Assert.That((await DescribeAsync(Tree.Root), await CountInodesAsync()), Is.EqualTo((wanted.Text, wanted.Inodes)), $"round {round}");
+            Assert.That(dryRun.Changes.Paths, Is.EquivalentTo(restored.Changes.Paths), $"round {round}");
+            await SettleAsync();
+            Assert.That(Tree.Quotas.Verify(default), Is.Empty);
+        }
+    }
+
     private async Task ChangeAsync(Random random)
     {
         var (directory, name) = await PickAsync(random);
