@@ -1,8 +1,13 @@
+using Gateway.Replication.Rows;
+
 namespace Gateway.Replication.Backups;
 
 /// <summary>What a backup keeps, and the sizes that tests make smaller.</summary>
 public sealed record BackupOptions
 {
+    /// <summary>Opens the filter for the rows of a goal. It returns null if the volume has never left anything out.</summary>
+    public Func<IRowReader, IContentFilter?> Filter { get; init; } = _ => null;
+
     /// <summary>The backup may keep more: see <see cref="RetentionPolicy.Continue"/>.</summary>
     public RetentionPolicy Retention { get; init; } = RetentionPolicy.Default;
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
@@ -7,7 +8,8 @@ namespace Gateway.Replication.Backups;
 /// <summary>One state of a volume in a backup (backup-format.md). It is stored as JSON in one frame.</summary>
 public sealed record BackupPoint
 {
-    internal const int FormatNow = 1;
+    /// <summary>Only for a point that leaves content out. A reader of format 1 would take its catalog for damaged.</summary>
+    internal const int FormatNow = 2;
 
     public required int Format { get; init; }
 
@@ -104,7 +106,11 @@ public readonly record struct PointContent
     /// <summary>The history is complete from the moment with this number on.</summary>
     public uint HistoryFrom { get; init; }
 
-    /// <summary>It has all that the volume had of the present and of the snapshots.</summary>
+    /// <summary>The catalog may list slices that were left out on purpose. They count in none of the sizes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LeavesOut { get; init; }
+
+    /// <summary>It has all that the volume had of the present and of the snapshots, except what is left out.</summary>
     public bool IsWhole() => MissingBaseBytes + MissingBytes == 0;
 
     /// <summary>A reader can use it. One that accepts a partial state needs only the names.</summary>

@@ -29,14 +29,18 @@ public sealed class BackupSlices : IAsyncDisposable
 
     internal Catalog Catalog => _catalog;
 
-    /// <summary>Whether the catalog lists the slice.</summary>
-    public bool Has(SliceRef slice) => _catalog.Find(slice) is not null;
+    /// <summary>Whether the catalog has a place for the slice.</summary>
+    public bool Has(SliceRef slice) => _catalog.Find(slice) is { IsNowhere: false };
+
+    /// <summary>Whether the slice was not sent on purpose.</summary>
+    public bool IsLeftOut(SliceRef slice) => _catalog.Find(slice) is { IsNowhere: true };
 
     /// <summary>Null if the backup has no intact copy.</summary>
     /// <param name="isBulk">The following slices will be read too, so whole packs are fetched.</param>
     public async Task<byte[]?> ReadAsync(SliceRef slice, bool isBulk, CancellationToken cancellation)
     {
         if (await ReadAsync(_catalog, slice, isBulk, cancellation) is { } content) return content;
+        if (IsLeftOut(slice)) return null;
         var newest = await LoadNewestAsync().WaitAsync(cancellation);
         return newest.Find(slice) == _catalog.Find(slice) ? null : await ReadAsync(newest, slice, isBulk, cancellation);
     }
@@ -52,7 +56,7 @@ public sealed class BackupSlices : IAsyncDisposable
 
     private async Task<byte[]?> ReadAsync(Catalog catalog, SliceRef slice, bool isBulk, CancellationToken cancellation)
     {
-        if (catalog.Find(slice) is not { } place) return null;
+        if (catalog.Find(slice) is not { IsNowhere: false } place) return null;
         var reading = _cache.ReadAsync(place, catalog.SizeOf(place.Pack), isBulk, _closing.Token);
         if (isBulk && place.Pack.Number < uint.MaxValue && place.Pack with { Number = place.Pack.Number + 1 } is var next
             && catalog.SizeOf(next) is > 1 << 20 and <= Pack.BytesMax and var bytes)

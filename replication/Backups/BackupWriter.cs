@@ -26,6 +26,7 @@ public sealed class BackupWriter : IDisposable
     private readonly PackWriter _packs;
     private readonly CatalogWriter _catalogFrames;
     private readonly Backlog _backlog;
+    private readonly LeftOutSlices _leftOut;
     private readonly JournalSender _journal;
     private readonly SliceSender _slices;
     private readonly ChangeWatch _changes;
@@ -55,7 +56,8 @@ public sealed class BackupWriter : IDisposable
         _packs = new PackWriter(backup, id, options);
         _catalogFrames = new CatalogWriter(_packs);
         _backlog = new Backlog(source, _catalog, options.Rules);
-        _journal = new JournalSender(source, _packs, _backlog, options.Rules);
+        _leftOut = new LeftOutSlices(source, _catalog, _backlog, _catalogFrames, _packs, options);
+        _journal = new JournalSender(source, _packs, _backlog, _leftOut, options.Rules);
         _slices = new SliceSender(source, _packs, _catalog, _backlog, _catalogFrames);
         _changes = new ChangeWatch(source);
         _points = new PointLog(backup, id, _catalog, _packs, options, time);
@@ -111,7 +113,7 @@ public sealed class BackupWriter : IDisposable
         var (goal, hold) = _round!.Value;
         var outcome = await SendSlicesAsync(
             goal, hold, () => _packs.UsesReserve || _time.GetElapsedTime(began) < _options.Period, cancellation);
-        var content = _backlog.Count(goal, _base!.FindMissing(_catalog));
+        var content = _backlog.Count(goal, _base!.FindMissing(_catalog)) with { LeavesOut = _leftOut.IsUsed };
         await AddPointAsync(goal, content, cancellation);
         if (content.MissingBaseBytes > 0 && outcome is SendOutcome.Gone or SendOutcome.Lost) _base = null;
         if (content.IsWhole()) (CompleteAt, _lastWhole) = (goal.Time, (_backlog.AddedBytes, _slices.SentBytes));
@@ -142,6 +144,7 @@ public sealed class BackupWriter : IDisposable
     public void Dispose()
     {
         EndRound();
+        _leftOut.Dispose();
         _packs.Dispose();
         if (!_options.Rules.ForgetsUnnamedPacks && Tip is { } tip) _catalog.Reach(tip, 1);
     }
@@ -170,7 +173,7 @@ public sealed class BackupWriter : IDisposable
         {
             if (_needsScan && _base is not null) _backlog.Rescan(cancellation);
             _needsScan = false;
-            var goal = await Goal.ReadAsync(_source, _time, cancellation);
+            var goal = await ReadGoalAsync(cancellation);
             if (mode != StepMode.Daily && await IsAtRestAsync(goal, cancellation))
             {
                 if (mode == StepMode.Latest || IsDirectory || _points.Unseen >= ConfirmPeriod) await _points.ConfirmAsync(cancellation);
@@ -186,14 +189,23 @@ public sealed class BackupWriter : IDisposable
         }
         finally
         {
+            _leftOut.Dispose();
             if (_round is null) hold.Dispose();
         }
+    }
+
+    private async Task<Goal> ReadGoalAsync(CancellationToken cancellation)
+    {
+        var goal = _leftOut.ReadGoal(_time.GetUtcNow());
+        return await _source.ConfirmAsync(cancellation)
+            ? goal
+            : throw new BackupException(BackupFault.Unreachable, "the volume has no majority of its nodes");
     }
 
     private async Task<Goal> FollowJournalAsync(Goal goal, CancellationToken cancellation)
     {
         if (await HasRoomHalvedAsync(cancellation) || IsChainDue(goal)
-            || !await _journal.TrySendAsync(Tip!.Position, goal.Position, cancellation))
+            || !await _journal.TrySendAsync(Tip!.Position, goal.Position, cancellation) || _leftOut.NeedsChain)
         {
             goal = await BeginChainAsync(cancellation);
         }
@@ -243,12 +255,16 @@ public sealed class BackupWriter : IDisposable
         _roomBytesMax = 0;
         foreach (var isNew in (bool[])[false, true])
         {
+            _leftOut.Dispose();
             _catalog.Apply();
             _base = await ChainStart.ChooseAsync(_source, isNew, cancellation);
             new Inheritance(_catalog, _backlog, _options).Run(_base.Slices, _damaged, cancellation);
-            var goal = await Goal.ReadAsync(_source, _time, cancellation);
+            var goal = await ReadGoalAsync(cancellation);
             if (!await _journal.TrySendAsync(_base.Manifest.Position, goal.Position, cancellation)) continue;
+            _leftOut.Survey(cancellation);
+            _leftOut.Dispose();
             _catalog.Apply();
+            _catalogFrames.Clear();
             foreach (var stored in _catalog.Objects) await _catalogFrames.AddAsync(stored, cancellation);
             foreach (var placed in _catalog.Placed) await _catalogFrames.AddAsync(placed, cancellation);
             _damaged.Clear();

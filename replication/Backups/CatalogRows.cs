@@ -105,7 +105,7 @@ internal static class CatalogRows
     private static bool IsValid(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => (key[0], key.Length, value.Length) switch
     {
         (ObjectKind, ObjectKeyBytes, 4) => ReadObject(key, value).Bytes > 0,
-        (PlacedKind, SliceKeyBytes, PlacedBytes) => ReadPlaced(key, value).Place.IsPossible,
+        (PlacedKind, SliceKeyBytes, PlacedBytes) => ReadPlaced(key, value).Place is { IsPossible: true } or { IsNowhere: true },
         _ => false,
     };
 

@@ -21,6 +21,13 @@ internal sealed class CatalogWriter(PackWriter packs, int frameBytes = Catalog.B
         return _batch.Bytes < frameBytes ? default : CutAsync(cancellation);
     }
 
+    /// <summary>Forgets the rows that no point has yet.</summary>
+    public void Clear()
+    {
+        _batch.Clear();
+        _frames.Clear();
+    }
+
     /// <summary>Returns the frames since the last call.</summary>
     public async Task<List<FramePlace>> FinishAsync(CancellationToken cancellation)
     {

@@ -57,8 +57,10 @@ public sealed class FoundPoint
         var ofCheckpoints = ReadCheckpoints(view).SelectMany(one => one.AllSlices).ToHashSet();
         var (page, missing) = (new SliceRef[4096], 0L);
         for (SliceId? after = null; SystemRows.ReadLiveSlices(view, after, page) is > 0 and var count; after = page[count - 1].Id)
-            missing += page.Take(count).Where(one => !ofCheckpoints.Contains(one) && !slices.Has(one)).Sum(one => (long)one.Length);
+            missing += page.Take(count).Where(IsUnlisted).Sum(one => (long)one.Length);
         return Math.Max(0, missing - Point.Content.UnsentBytes() - Point.Content.LostBytes);
+
+        bool IsUnlisted(SliceRef slice) => !ofCheckpoints.Contains(slice) && slices.Catalog.Find(slice) is null;
     }
 
     /// <summary>The journal of the chain covers what rows at this position lack. Only a replay shows whether they belong to it.</summary>

@@ -77,5 +77,8 @@ public readonly record struct FramePlace(ObjectId Pack, int Offset, int Length)
 {
     internal int End => Offset + Length;
 
+    /// <summary>Only in a catalog: the slice was left out on purpose.</summary>
+    internal bool IsNowhere => Offset == 0 && Length == 0;
+
     internal bool IsPossible => Offset >= 0 && Length > 0 && Offset <= Backups.Pack.BytesMax - Length;
 }

@@ -12,23 +12,12 @@ internal sealed record Goal(
 {
     private readonly SnapshotTable _table = new(Snapshots);
 
-    public static async Task<Goal> ReadAsync(IBackupSource source, TimeProvider time, CancellationToken cancellation)
-    {
-        var goal = Read(source, time.GetUtcNow());
-        return await source.ConfirmAsync(cancellation)
-            ? goal
-            : throw new BackupException(BackupFault.Unreachable, "the volume has no majority of its nodes");
-    }
+    /// <param name="now">A time from before the rows were opened.</param>
+    public static Goal Read(IRowSnapshot rows, DateTimeOffset now) => new(
+        rows.Position, new RowSum(rows.Count, rows.SetHash), now, Snapshot.ReadAll(rows), HistoryRow.Find(rows)?.WindowSeconds,
+        Checkpoint.ReadAll(rows));
 
     /// <summary>True if the present or a snapshot needs the slice, and the backup lacks it.</summary>
     public bool Requires(WantedSlice wanted) =>
         wanted.State == WantedState.Missing && (wanted.Death == 0 || _table.Need(wanted.Slice.Id, wanted.Death));
-
-    private static Goal Read(IBackupSource source, DateTimeOffset now)
-    {
-        using var rows = source.OpenSnapshot();
-        return new Goal(
-            rows.Position, new RowSum(rows.Count, rows.SetHash), now, Snapshot.ReadAll(rows), HistoryRow.Find(rows)?.WindowSeconds,
-            Checkpoint.ReadAll(rows));
-    }
 }

@@ -33,6 +33,7 @@ internal sealed class Inheritance(Catalog catalog, Backlog backlog, BackupOption
         var mergesTiny = _used.All.Count(pack => IsTiny(pack.Id)) >= TinyPacksMin;
         foreach (var (slice, place) in catalog.Placed)
         {
+            if (place.IsNowhere) continue;
             if (IsWasteful(place.Pack) || mergesTiny && IsTiny(place.Pack)) backlog.Put(new WantedSlice(slice, 0, WantedState.Packed));
         }
 
@@ -61,10 +62,11 @@ internal sealed class Inheritance(Catalog catalog, Backlog backlog, BackupOption
         {
             while (hasLive && live.Current.Slice.Id < slice.Id) hasLive = live.MoveNext();
             var needed = hasLive && live.Current.Slice.Id == slice.Id ? live.Current.Slice : baseSlices.GetValueOrDefault(slice.Id);
-            if (_sizes.Contains(place.Pack) && catalog.IsSame(needed, slice))
-                NoteUse(slice, place);
-            else
-                catalog.DeletePlaced(slice.Id);
+
+            // The journal may have a gap, so what the present refers to is judged again. Whose the others were can no longer be told.
+            var stays = place.IsNowhere ? hasLive && live.Current.Death != 0 : _sizes.Contains(place.Pack);
+            if (!stays || !catalog.IsSame(needed, slice)) catalog.DeletePlaced(slice.Id);
+            else if (!place.IsNowhere) NoteUse(slice, place);
             catalog.ApplyIfFull();
         }
     }

@@ -5,7 +5,7 @@ using Gateway.Replication.Rows;
 namespace Gateway.Replication.Backups;
 
 /// <summary>Puts the entries of the next point into frames.</summary>
-internal sealed class JournalSender(IBackupSource source, PackWriter packs, Backlog backlog, BackupRules rules)
+internal sealed class JournalSender(IBackupSource source, PackWriter packs, Backlog backlog, LeftOutSlices leftOut, BackupRules rules)
 {
     private List<FramePlace> _frames = [];
     private long _bytes;
@@ -19,6 +19,7 @@ internal sealed class JournalSender(IBackupSource source, PackWriter packs, Back
         {
             if (rules.ComparesJournals && !JournalChain.Follows(after.Chain, entry)) return false;
             after = new AppliedPosition(entry.Index, entry.Epoch, entry.Chain);
+            await leftOut.FollowAsync(entry, cancellation);
             backlog.Follow(entry);
             JournalFrame.Write(entry, frame);
             if (frame.WrittenCount >= JournalFrame.Bytes || after.Index == end.Index) await CutAsync(frame, cancellation);

@@ -26,6 +26,9 @@ internal sealed class PackWriter(VolumeBackup backup, WriterId writer, BackupOpt
     /// <summary>May be changed after <see cref="FlushAsync"/>.</summary>
     public WriterMemory Memory { get; set; } = new(WriterMemory.BytesMax, new SparePacks());
 
+    /// <summary>The place of a slice that is left out. Like the packs to come, it is above the last point.</summary>
+    public FramePlace Nowhere => new(new ObjectId(writer, _number + 1), 0, 0);
+
     /// <summary>For a point. It is above the ids of all packs so far.</summary>
     public ObjectId NextId() => new(writer, ++_number);
 

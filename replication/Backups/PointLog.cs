@@ -97,7 +97,7 @@ internal sealed class PointLog(
         _kept = Retention.Apply(_kept, chain, draft.Content.IsWhole(), age, Pinned, _options);
         var point = new BackupPoint
         {
-            Format = BackupPoint.FormatNow,
+            Format = draft.Content.LeavesOut ? BackupPoint.FormatNow : 1,
             Volume = draft.Label.Volume,
             Secret = draft.Label.Secret,
             Previous = Tip?.Id,

@@ -3,6 +3,7 @@ using Gateway.Replication.Disks;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Rows;
+using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -34,6 +35,12 @@ public sealed class VolumeSeed(Guid volume, IRowStore rows, TimeProvider time)
     /// <summary>The history before the moment with this number lacks content, and ends.</summary>
     public uint HistoryFrom { get; init; }
 
+    /// <summary>
+    /// For a point that has left content out: removes the files that refer to it, and tells its slices. The removal returns false if the
+    /// store has refused a change.
+    /// </summary>
+    public (Func<IVolumeStore, CancellationToken, Task<bool>> RemoveFilesAsync, Predicate<SliceRef> Has)? LeftOut { get; init; }
+
     /// <summary>Returns the control record.</summary>
     /// <exception cref="DiskException">A disk is full, or has failed.</exception>
     public async Task<VolumeRecord> WriteAsync(CancellationToken cancellation)
@@ -51,6 +58,12 @@ public sealed class VolumeSeed(Guid volume, IRowStore rows, TimeProvider time)
             nodes.Start(store.Listener, VolumeRecords.ToUtf8(record));
             Require(store, await store.Ready);
             await ForgetOldSiteAsync(store, cancellation);
+            if (LeftOut is var (removeFilesAsync, isLeftOut))
+            {
+                Require(store, await removeFilesAsync(store, cancellation));
+                await FreeAsync(store, isLeftOut, cancellation);
+            }
+
             Require(store, await store.WriteBaseAsync(cancellation) is not null);
         }
 
@@ -64,6 +77,27 @@ public sealed class VolumeSeed(Guid volume, IRowStore rows, TimeProvider time)
         throw store.Failure is { } failure
             ? new DiskException((failure as DiskException)?.Fault ?? DiskFault.Failed, failure.Message, failure)
             : new DiskException(DiskFault.Full, "The nodes cannot store the metadata: their disk is full, or has failed.");
+    }
+
+    // Also if a snapshot refers to them. No node would ever have them, so the volume would never count as whole.
+    private static async Task FreeAsync(VolumeStore store, Predicate<SliceRef> isLeftOut, CancellationToken cancellation)
+    {
+        for (byte[]? next = [.. DeadSlice.KeyPrefix]; next is not null;)
+        {
+            var found = new List<DeadSlice>();
+            using (var view = store.OpenSnapshot())
+            using (var cursor = view.OpenCursor())
+            {
+                var more = cursor.Seek(next);
+                for (next = null; next is null && more && DeadSlice.TryRead(cursor, out var dead); more = cursor.MoveNext())
+                {
+                    if (found.Count == DeletedMax) next = cursor.Key.ToArray();
+                    else if (SystemRows.TryFindLiveSlice(view, dead.Slice.Id, out var slice) && isLeftOut(slice)) found.Add(dead);
+                }
+            }
+
+            Require(store, await store.ExecuteAsync(new FreeHistory(found), cancellation) == StoreOutcome.Ok);
+        }
     }
 
     private async Task ForgetOldSiteAsync(VolumeStore store, CancellationToken cancellation)

@@ -78,6 +78,8 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public BackupOperations Backups { get; } = new(gateway);
 
+    public BackupExclusions BackupExclusions { get; } = new(gateway);
+
     public BackupRetrieval Retrieval => new(gateway, Backups, Permissions);
 
     public required InvitationOperations Invitations { get; init; }

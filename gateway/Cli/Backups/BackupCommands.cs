@@ -50,7 +50,7 @@ internal sealed class BackupCommands(Verbs verbs)
                 "source", "Change where a restored site finds its backup", [_place.Location, .. _place.Options], SetSourceAsync,
                 _ => "Changed. The content is copied back from there."),
         };
-        foreach (var reader in readers) command.Add(reader);
+        foreach (var more in new ExclusionCommands(verbs).All.Concat(readers)) command.Add(more);
         return command;
     }
 

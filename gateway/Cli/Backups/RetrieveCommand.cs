@@ -2,6 +2,7 @@ using System.CommandLine;
 using Gateway.Administration.Api.Resources;
 using Gateway.Administration.Operations.Backups;
 using Gateway.Cli.Calls;
+using Gateway.Cli.Files;
 using Gateway.Cli.Printing;
 using Gateway.FileSystem.Jobs;
 using Gateway.Settings;
@@ -33,19 +34,22 @@ internal sealed class RetrieveCommand(Verbs verbs, Func<Invocation, string?, Tas
             + "or is damaged there. Present files of these names stay.";
     }
 
-    private static IEnumerable<string> Describe(Retrieved found, string lead) =>
-    [
-        .. found.Warnings.Concat(found.Risks).Select(warning => PlainText.Of($"Warning: {warning}")),
-        .. RestoreText.Summarize(found.Difference, lead), $"Content from the backup: {StatusTables.Size(found.Bytes)}.",
-        .. DescribeAbsent(found.Absent, found.AbsentPaths),
-    ];
+    private static IEnumerable<string> Describe(Retrieved found, string lead)
+    {
+        foreach (var warning in found.Warnings.Concat(found.Risks)) yield return PlainText.Of($"Warning: {warning}");
+        foreach (var line in RestoreCommand.Summarize(found.Difference with { Skipped = 0 }, lead)) yield return line;
+        yield return $"Content from the backup: {StatusTables.Size(found.Bytes)}.";
+        if (found.Difference.Skipped is > 0 and var skipped)
+            yield return $"Left as they are, because the history or the backup does not have them: {CountText.Format(skipped, "item")}.";
+        foreach (var line in DescribeAbsent(found.Absent, found.AbsentPaths)) yield return line;
+    }
 
     private static string Origin(Retrieved found) => $"point {found.Point} of {BackupText.Time(found.Difference.At)}";
 
     private static async Task PreviewAsync(Invocation run, string backup, Retrieve asked)
     {
         var found = await run.AskAsync<Retrieved>($"POST volumes/{run.Volume}/backups/{backup}/retrieve/preview", asked);
-        run.Report(found, [.. RestoreText.ListPaths(found.Difference), .. Describe(found, $"Dry run of {Origin(found)}")]);
+        run.Report(found, [.. RestoreCommand.ListPaths(found.Difference), .. Describe(found, $"Dry run of {Origin(found)}")]);
     }
 
     private static async Task RestoreAsync(Invocation run, string backup, Retrieve asked)

@@ -49,6 +49,7 @@ internal sealed class ExtractCommand(CommonSettings common)
             (omitted.Snapshots, "snapshot"), (omitted.Acls, "ACL"), (omitted.Streams, "named stream"),
             (omitted.ExtendedAttributes, "extended attribute list"), (omitted.SpecialFiles, "special file"));
         yield return $"Not copied: {string.Join(", ", lost.Prepend("history"))}.";
+        if (omitted.LeftOutFiles > 0) yield return $"Also not copied: {Count(omitted.LeftOutFiles, "file")} left out of the backup.";
         if (omitted.Acls > 0) yield return "ACLs were converted to modes. Nobody gains access.";
         if (omitted.Owners > 0) yield return $"Failed to set the owner of {Count(omitted.Owners, "file")}. Only root can keep owners.";
         if (report.JournalDamaged)

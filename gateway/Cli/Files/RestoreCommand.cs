@@ -5,13 +5,14 @@ using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.FileSystem.Jobs;
 using Gateway.Settings;
-using static Gateway.Cli.Printing.RestoreText;
 
 namespace Gateway.Cli.Files;
 
 /// <summary>The command <c>restore</c>.</summary>
 internal sealed class RestoreCommand(Verbs verbs)
 {
+    private const int PermissionPathsMax = 10;
+
     private readonly Argument<string> _path = new("PATH") { Description = "a file or directory, from the root of the volume; / for all" };
     private readonly Option<string> _to = Verbs.Option<string>("--to", "put a copy there, with the permissions of that time", "PATH");
 
@@ -30,7 +31,46 @@ internal sealed class RestoreCommand(Verbs verbs)
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 
+    public static IEnumerable<string> Summarize(RestoreDifference difference, string lead)
+    {
+        var moved = difference.Moved > 0 ? Text($", {difference.Moved:N0} moved back") : "";
+        yield return Text($"{lead}: {difference.Added:N0} added, {difference.Changed:N0} changed, {difference.Removed:N0} removed{moved}.");
+        if (difference.SplitFiles > 0)
+            yield return Text($"Files that are detached from their hard links outside the path: {difference.SplitFiles:N0}.");
+        if (difference.Skipped > 0)
+        {
+            yield return Text($"Skipped, because they are excluded from the history: {difference.Skipped:N0}.");
+            yield return "To get such a file from a snapshot, use --to, or run 'nasgate history include' first.";
+        }
+
+        foreach (var path in difference.ServedPaths ?? [])
+            yield return $"{PlainText.Of(path)} is removed or moved, and a share or export needs it.";
+        foreach (var line in SummarizePermissions(difference)) yield return line;
+    }
+
+    private static IEnumerable<string> SummarizePermissions(RestoreDifference difference)
+    {
+        if (difference is not { Permissions: > 0, PermissionPaths: { } paths }) yield break;
+
+        yield return $"Owner, group, mode or ACL are reverted for {CountText.Format(difference.Permissions, "path")}:";
+        foreach (var path in paths.Take(PermissionPathsMax)) yield return $"  {PlainText.Of(path)}";
+        var rest = difference.Permissions - Math.Min(paths.Count, PermissionPathsMax);
+        if (rest > 0) yield return Text($"  and {rest:N0} more");
+        if (difference.Gainers is [_, ..] gainers) yield return PlainText.Of($"More access for: {string.Join(", ", gainers)}.");
+        if (difference.Losers is [_, ..] losers) yield return PlainText.Of($"Less access for: {string.Join(", ", losers)}.");
+        yield return "Users who gain access this way can also read the history there, including deleted files.";
+    }
+
     private static FormattableString Preview(Invocation run) => $"POST volumes/{run.Volume}/restore/preview";
+
+    public static List<string> ListPaths(RestoreDifference found)
+    {
+        var lines = found.Paths.OrderBy(one => one.Change)
+            .Select(one => $"{one.Change.ToString().ToLowerInvariant(),-8} {PlainText.Of(one.Path)}").ToList();
+        var rest = found.Added + found.Changed + found.Removed + found.Moved - found.Paths.Count;
+        if (rest > 0) lines.Add(Text($"and {rest:N0} more"));
+        return lines;
+    }
 
     private static async Task PreviewAsync(Invocation run, Restore restore)
     {

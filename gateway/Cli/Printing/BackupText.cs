@@ -17,6 +17,9 @@ internal static class BackupText
             backup.CompleteAt is { } at ? $"complete as of {Time(at)}"
                 : backup.UnknownVolumes.Count > 0 ? $"unknown for {string.Join(", ", backup.UnknownVolumes)}"
                 : "not complete yet",
+            backup.Volumes.Sum(volume => volume.LeftOutDirectories) is > 0 and var left
+                ? $"without {left} {(left == 1 ? "directory" : "directories")}"
+                : null,
             backup.Volumes.Sum(volume => volume.UnsentBytes) is > 0 and var unsent ? $"{StatusTables.Size(unsent)} to send" : null,
             !checks.Contains(null) && checks.Min() is { } last ? $"checked on {Time(last)[..10]}" : "not checked yet",
             LocksOf(backup),

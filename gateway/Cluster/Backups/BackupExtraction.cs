@@ -62,8 +62,10 @@ internal sealed class BackupExtraction(Backup backup, PointChoice choice, string
         };
         report.Warnings.AddRange(PointChoice.WarnOf(search, point.Point));
         report.NotCopied.Snapshots = Snapshot.ReadAll(rows).Count;
+        report.Warnings.AddRange(ExcludedContent.Warn(rows, point.Point.Volume));
         VolumeExtraction.CopyFiles(
-            rows, (slice, offset, bytes) => TryRead(slices, rows, slice, offset, bytes, stop), target, path, report, stop);
+            rows, (slice, offset, bytes) => TryRead(slices, rows, slice, offset, bytes, stop), target, path, report, stop,
+            point.Point.Content.LeavesOut ? slices.IsLeftOut : null);
         if (slices.Problem is { } problem) report.Warnings.Add($"{problem} in the backup is missing or damaged.");
         return report;
     }

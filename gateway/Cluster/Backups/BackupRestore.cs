@@ -171,19 +171,19 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
             throw new BackupException(BackupFault.Damaged, "a volume in the backup has an invalid name");
         using var files = new CatalogFiles(RestoredContent.DirectoryOf(data, id));
         using var rows = LmdbRowStore.Open(Path.Join(data, "gateway", "rows", $"{id:D}"));
-        await using (var slices = await point.OpenSlicesAsync(files.Open("catalog"), () => files.Open("newest"), stop))
-        {
-            await point.RebuildAsync(slices, rows, stop);
-            if (slices.Problem is { } problem) _warnings.Add($"{problem} in the backup is missing or damaged, so files may lack content.");
-        }
-
+        await using var slices = await point.OpenSlicesAsync(files.Open("catalog"), () => files.Open("newest"), stop);
+        await point.RebuildAsync(slices, rows, stop);
+        if (slices.Problem is { } problem) _warnings.Add($"{problem} in the backup is missing or damaged, so files may lack content.");
         using (var view = rows.OpenSnapshot())
         {
-            _contentBytes += LiveTrays.ReadIds(view).Sum(tray => LiveTrays.ReadSlices(view, tray).Sum(slice => (long)slice.Length));
+            _warnings.AddRange(ExcludedContent.Warn(view, name));
+            _contentBytes += LiveTrays.ReadIds(view).SelectMany(tray => LiveTrays.ReadSlices(view, tray))
+                .Where(slice => !point.Point.Content.LeavesOut || !slices.IsLeftOut(slice)).Sum(slice => (long)slice.Length);
             if (new RecordsSeal(former).Open(RecordsRow.Read(view)) is { IsPartial: false } saved && !(_saved?.SavedAt >= saved.SavedAt))
                 _saved = saved;
         }
 
+        var leftOut = new LeftOutFiles(slices, time);
         var seed = new VolumeSeed(id, rows, time)
         {
             Cluster = cluster,
@@ -192,8 +192,10 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
             LeaseMilliseconds = ReplicationOptions.DefaultLeaseMilliseconds,
             DroppedKinds = ClientKinds,
             HistoryFrom = point.Point.Content.HistoryFrom,
+            LeftOut = point.Point.Content.LeavesOut ? (leftOut.RemoveAsync, slices.IsLeftOut) : null,
         };
         _volumes.Add(new RestoredVolume(name, point.Point, await seed.WriteAsync(stop)));
+        if (leftOut.Removed > 0) _warnings.Add($"So volume {name} lacks {CountText.Format(leftOut.Removed, "file")}.");
         _warnings.AddRange(PointChoice.WarnOf(search, point.Point));
     }
 }

@@ -178,6 +178,7 @@ internal sealed class BackupRun : IAsyncDisposable
             CompleteAt = complete,
             UnsentBytes = content.UnsentBytes(),
             LostBytes = content.LostBytes,
+            LeftOutDirectories = _task.CountLeftOut(),
             CheckedAt = writer.Upkeep.Checked,
             AreLocksPending = BackupLocks.ArePending(writer.Upkeep, _task.Entry, _task.Site.Time.GetUtcNow()),
             Problem = null,

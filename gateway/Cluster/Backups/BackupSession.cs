@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Gateway.FileSystem.Restores;
+using Gateway.FileSystem.Tables;
 using Gateway.Replication;
 using Gateway.Replication.Backups;
 
@@ -84,11 +85,17 @@ internal sealed class BackupSession(VolumeBackup backup, BackupWriter writer, Ca
 internal sealed record BackupTask(
     BackupSite Site, BackupEntry Entry, Lazy<RecoveryKey> Key, RateLimit? Rate, string Volume, Guid VolumeId, IBackupSource Source)
 {
-    public BackupOptions Options { get; } = new() { Retention = Entry.Retention(), Rate = Rate };
+    public BackupOptions Options { get; } = new() { Retention = Entry.Retention(), Rate = Rate, Filter = ExcludedContent.Open };
 
     public string Directory => Path.Join(CatalogFiles.RootIn(Site.Data), $"{Entry.Id:D}", $"{VolumeId:D}");
 
     public required OpenedPoints Points { private get; init; }
+
+    public int CountLeftOut()
+    {
+        using var rows = Source.OpenSnapshot();
+        return BackupExclusionRows.List(rows).Count;
+    }
 
     /// <summary>True while a restore into the volume may need this backup. After a failover, only the rows know that at first.</summary>
     public bool IsRestoredFrom()

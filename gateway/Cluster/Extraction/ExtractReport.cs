@@ -73,6 +73,9 @@ internal sealed class Omissions
     /// <summary>Files and directories whose owner or group could not be set.</summary>
     public long Owners { get; set; }
 
+    /// <summary>Files whose content was left out of the backup.</summary>
+    public long LeftOutFiles { get; set; }
+
     /// <summary>Of the whole volume.</summary>
     public long Snapshots { get; set; }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
+using Gateway.Replication.Slices;
 using Microsoft.Win32.SafeHandles;
 
 namespace Gateway.Cluster.Extraction;
@@ -16,8 +17,17 @@ internal sealed class FileCopy(IRowReader rows, SafeFileHandle scratch, ContentC
     /// <summary>The incomplete files that have several names.</summary>
     private readonly Dictionary<ulong, MissingContent> _incomplete = [];
 
+    /// <summary>Null if no slice was left out.</summary>
+    public Func<SliceRef, bool>? IsLeftOut { private get; init; }
+
     public void Copy(DirectoryCopy parent, byte[] name, NameLink link, in Inode inode)
     {
+        if (IsLeftOut is not null && FileExtents.SlicesOf(rows, link.Inode, inode).Any(IsLeftOut))
+        {
+            report.NotCopied.LeftOutFiles++;
+            return;
+        }
+
         var draft = Encoding.ASCII.GetBytes(FormattableString.Invariant($"{link.Inode}"));
         if (inode.Links > 1 && TryPlace(draft, parent, name, link, _incomplete.GetValueOrDefault(link.Inode)))
         {

@@ -4,6 +4,7 @@ using Gateway.FileSystem.Tables;
 using Gateway.Replication.Offline;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
+using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Trays;
 
@@ -29,11 +30,16 @@ internal sealed class VolumeExtraction(OfflineCopy source, string directory, str
     }
 
     /// <param name="path">The file or directory of the volume to copy; null for all.</param>
+    /// <param name="isLeftOut">True for the slices that a backup has left out. Their files are only counted.</param>
     public static void CopyFiles(
-        IRowReader rows, SliceReading tryRead, TargetDirectory target, string? path, ExtractReport report, CancellationToken stop)
+        IRowReader rows, SliceReading tryRead, TargetDirectory target, string? path, ExtractReport report, CancellationToken stop,
+        Func<SliceRef, bool>? isLeftOut = null)
     {
         var metadata = new MetadataCopy(rows, report.NotCopied);
-        var files = new FileCopy(rows, target.Scratch, new ContentCopy(rows, tryRead, report, stop), metadata, report);
+        var files = new FileCopy(rows, target.Scratch, new ContentCopy(rows, tryRead, report, stop), metadata, report)
+        {
+            IsLeftOut = isLeftOut,
+        };
         var names = (path ?? "").Split('/').Where(name => name is not ("" or ".")).Select(name => Encoding.UTF8.GetBytes(name));
         new TreeCopy(rows, [.. names], files, metadata, report).Run(target.Root, stop);
     }

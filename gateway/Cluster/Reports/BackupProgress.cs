@@ -20,6 +20,9 @@ internal sealed record BackupProgress
     /// <summary>The content that cannot be sent, because the volume has no intact copy.</summary>
     public long LostBytes { get; init; }
 
+    /// <summary>The number of directories whose content is not sent.</summary>
+    public int LeftOutDirectories { get; init; }
+
     /// <summary>When the last check began. Null before the first.</summary>
     public DateTimeOffset? CheckedAt { get; init; }
 

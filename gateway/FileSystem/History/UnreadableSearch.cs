@@ -144,9 +144,17 @@ internal sealed class UnreadableSearch(IVolumeStore store, IReadOnlySet<SliceId>
         if (!InodeRows.TryGet(rows, number, out var inode) || extent.Start >= inode.Size) return;
 
         _named.Add((reader, number));
+        if (!reader.IsPresent && !HasRow(rows, extent) && WasLeftOut(rows, number)) return;
         _affected.Add(reader);
         var path = InodePath.Of(rows, number);
         _found.Add(new UnreadableFile(reader.Snapshot, reader.IsPresent, path, extent.Slice.Id, !HasRow(rows, extent)));
+    }
+
+    // A restored site has never had the content that its backup left out.
+    private bool WasLeftOut(IRowReader past, ulong number)
+    {
+        using var rows = store.OpenSnapshot();
+        return BackupExclusionRows.IsWithin(past, number, BackupExclusionRows.Find(rows) ?? []);
     }
 
     private bool IsWanted(Reader reader, ulong inode) =>

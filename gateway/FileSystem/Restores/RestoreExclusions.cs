@@ -33,6 +33,9 @@ internal sealed class RestoreExclusions
         _above = [.. ExclusionRows.List(rows).SelectMany(top => Ancestors.Attached(rows, top)).Select(one => one.Number)];
     }
 
+    /// <summary>Null for a restore from the history.</summary>
+    public BackupGaps? Gaps { get; init; }
+
     /// <summary>True for an earlier version whose content may be gone.</summary>
     public bool Lacks(ulong source, InodeVersion version) =>
         _areUsed && !_isOfSnapshot && version.Inode.IsFile && ExclusionRows.Covers(_past, source);
@@ -43,6 +46,7 @@ internal sealed class RestoreExclusions
     /// </summary>
     public bool Pins(PresentInode present)
     {
+        if (Gaps?.Pins(present) == true) return true;
         if (present.IsDirectory) return Pins(present.Number);
         if (!_areUsed || !present.Version.Inode.IsFile) return false;
 

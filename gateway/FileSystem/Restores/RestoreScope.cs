@@ -15,7 +15,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
 
     public RestoreJob Job => job;
 
-    public RestoreExclusions Exclusions { get; } = new(store, past, job);
+    public RestoreExclusions Exclusions { get; } = new(store, past, job) { Gaps = backup is null ? null : new(store, past, backup) };
 
     public ListSources ListSources { get; private set; } = new(store, past);
 
@@ -46,8 +46,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
 
     /// <summary>True for a file that would have to be copied from a backup, which lacks a part of it.</summary>
     public bool IsAbsent(ulong source, InodeVersion then, PresentInode? present) =>
-        backup is not null && !then.Inode.IsDirectory && !FileExtents.SlicesOf(past, source, then.Inode).All(backup.Has)
-        && !(present?.Number == source && HasContentOf(present, source, then));
+        Exclusions.Gaps?.Lacks(source, then.Inode) == true && !(present?.Number == source && HasContentOf(present, source, then));
 
     public PresentInode? Find(ulong number)
     {

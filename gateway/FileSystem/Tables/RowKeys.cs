@@ -97,6 +97,9 @@ internal static class RowKeys
     /// <summary>The directories whose new files have no history.</summary>
     public static ReadOnlySpan<byte> Exclusions => "#exclusions"u8;
 
+    /// <summary>The directories whose content the backups leave out.</summary>
+    public static ReadOnlySpan<byte> BackupExclusions => "#backup-exclusions"u8;
+
     /// <summary>State number of NSM.</summary>
     public static ReadOnlySpan<byte> MonitorState => "#nsm"u8;
 

@@ -37,14 +37,15 @@ internal sealed class TreeWalk<T>(int pageEntries = 256)
 internal static class TreeWalk
 {
     /// <summary>All names below a directory, each with the inode of its directory.</summary>
+    /// <param name="store">Needed only without rows.</param>
     /// <param name="rows">Null reads the committed rows of the store, and holds no snapshot between pages.</param>
     /// <param name="enters">Asked about each directory after it was returned.</param>
     public static IEnumerable<(ulong Directory, byte[] Name, NameLink Link)> Below(
-        ulong top, IVolumeStore store, IRowReader? rows, Func<ulong, bool> enters, CancellationToken cancellation)
+        ulong top, IVolumeStore? store, IRowReader? rows, Func<ulong, bool> enters, CancellationToken cancellation)
     {
         var walk = new TreeWalk<ulong>();
         walk.Enter(top, top);
-        while ((rows is null ? walk.Next(store) : walk.Next(rows)) is var (directory, entries))
+        while ((rows is null ? walk.Next(store!) : walk.Next(rows)) is var (directory, entries))
         {
             cancellation.ThrowIfCancellationRequested();
             foreach (var (name, link) in entries)

@@ -1,3 +1,4 @@
+using Gateway.Administration.Api.Files;
 using Gateway.Administration.Api.Transport;
 using Gateway.Administration.Operations.Backups;
 using Gateway.Cluster.Reports;
@@ -24,6 +25,12 @@ internal static class BackupRoutes
         new Route("POST volumes/{volume}/backups/{name}/verify?all", Role.Operator, "backup verify", "Check the backup now").AtOwner()
             .Answers(call => call.Operations.Backups.VerifyAsync(call["name"], call["volume"], call.Read("all", false), call.Aborted)),
         .. RetrievalRoutes.All,
+        new Route("GET volumes/{volume}/backup-exclusions", Role.Viewer, "backup exclusions", "List the directories that backups leave out")
+            .AtOwner().Answers(ListExcludedAsync),
+        new Route("PUT volumes/{volume}/backup-exclusions?path", Role.Administrator, "backup exclude", "Leave a directory out of backups")
+            .AtOwner().Does(call => call.Operations.BackupExclusions.SetAsync(call["volume"], call["path"], true, call.Aborted)),
+        new Route("DELETE volumes/{volume}/backup-exclusions?path", Role.Administrator, "backup include", "Back up a directory again")
+            .AtOwner().Does(call => call.Operations.BackupExclusions.SetAsync(call["volume"], call["path"], false, call.Aborted)),
         new Route("POST restored-site/resume", Role.Administrator, "backup resume", "Make a restored site the real one")
             .Does(call => call.Operations.Backups.ResumeAsync(call.Aborted)),
         new Route("PUT restored-site/source", Role.Administrator, "backup source", "Change where a restored site finds its backup")
@@ -32,6 +39,13 @@ internal static class BackupRoutes
 
     private static async Task<Gathered<BackupReport>> ListAsync(ApiCall call) =>
         (await call.GatherAsync(call.Operations.Backups.List())).Arrange(BackupReport.Merge);
+
+    private static async Task<BackupExclusionList> ListExcludedAsync(ApiCall call)
+    {
+        var (volume, mask) = (call.RequireServedVolume(), new PathMask(call));
+        var paths = await call.Operations.BackupExclusions.ListAsync(volume, call.Aborted);
+        return new([.. paths.Select(path => new BackupExclusion(mask.Apply(volume, path)))]);
+    }
 
     private static async Task<AddedBackup> AddAsync(ApiCall call, NewBackup asked)
     {

@@ -38,6 +38,18 @@ public sealed class BackupRoutesTests : CommandFixture
         Assert.That(string.Join(' ', statuses), Is.EqualTo(expected));
     }
 
+    [TestCase("none", "403 403 403")]
+    [TestCase("operator", "200 403 403")]
+    [TestCase("administrator", "200 204 204")]
+    public async Task Only_an_administrator_leaves_a_directory_out(string role, string expected)
+    {
+        const string route = "volumes/files/backup-exclusions";
+        var (token, statuses) = (await AddPersonAsync($"b-{role}", role), new List<int>());
+        foreach (var operation in (string[])[$"GET {route}", $"PUT {route}?path=/", $"DELETE {route}?path=/"]) statuses.Add(await StatusAsync(operation, null, token));
+        Assert.That(string.Join(' ', statuses), Is.EqualTo(expected));
+        Assert.That(await StatusAsync($"PUT {route}"), Is.EqualTo(400));
+    }
+
     [Test]
     public async Task The_status_and_the_overview_follow_a_backup()
     {

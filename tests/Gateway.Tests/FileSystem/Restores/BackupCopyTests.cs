@@ -1,6 +1,8 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Jobs;
 using Gateway.FileSystem.Restores;
+using Gateway.FileSystem.Tables;
 using Gateway.Replication.Backups;
 using Gateway.Replication.Store;
 using Gateway.Tests.FileSystem.Quotas;
@@ -47,7 +49,8 @@ public sealed class BackupCopyTests : QuotaFixture
         var (backup, lacking) = (await MemoryBackup.TakeAsync(Store), ExtentsOf(file)[1].Slice);
         if (isListed) backup.Slices[lacking] = null;
         else backup.Slices.Remove(lacking);
-        await WriteAsync(file, 0, Pattern(4, 2 * SliceBytes));
+        await RemoveAllAsync(Tree.Root, "a");
+        await WriteAsync(await CreateAsync(Tree.Root, "a"), 0, Pattern(4, 2 * SliceBytes));
         await RemoveAllAsync(Tree.Root, "b");
         var inodes = await CountInodesAsync();
 
@@ -59,6 +62,24 @@ public sealed class BackupCopyTests : QuotaFixture
         await CheckContentAsync(await FindAsync(Tree.Root, "b"), Pattern(3, SliceBytes));
         Assert.That(await CountInodesAsync(), Is.EqualTo(inodes + 1));
         AssertNoSliceIsLeft();
+    }
+
+    [Test]
+    public async Task What_no_backup_has_is_not_removed()
+    {
+        var camera = await MakeDirectoryAsync(Tree.Root, "camera");
+        await Store.ExecuteAsync(new RowsMutation(rows => BackupExclusionRows.Put(rows, [camera.Number])));
+        var (moved, backup) = (await MakeFileAsync(camera, "moved", 1), await MemoryBackup.TakeAsync(Store));
+        backup.Slices.Remove(ExtentsOf(moved)[0].Slice);
+        await MoveAsync(camera, "moved", await MakeDirectoryAsync(Tree.Root, "evidence"), "moved");
+        await MakeFileAsync(camera, "later", 2);
+        await MakeFileAsync(Tree.Root, "ransom", 3);
+
+        var done = await RetrieveAsync(backup, "/");
+
+        Assert.That(done.Changes.Paths, Is.EqualTo([(RestoreChange.Removed, "/ransom")]));
+        await CheckContentAsync(await FindAsync(await FindAsync(Tree.Root, "evidence"), "moved"), Pattern(1, SliceBytes));
+        await CheckContentAsync(await FindAsync(camera, "later"), Pattern(2, SliceBytes));
     }
 
     [Test]
