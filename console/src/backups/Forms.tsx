@@ -107,7 +107,7 @@ function fieldsOf(first: Values, isNew: boolean, shown: FieldForm["shown"]): Rec
 
 const inBucket = ({ kind }: Record<string, string>) => kind === "bucket";
 const newSettings = fieldsOf(usual, true, inBucket);
-const locationOf = (values: Record<string, string>) => (inBucket(values) ? values.bucket?.trim() : values.directory) ?? "";
+const locationOf = (values: Record<string, string>) => (inBucket(values) ? values.bucket : values.directory)?.trim() ?? "";
 
 export const add = action({
   title: "Add backup",
@@ -124,12 +124,11 @@ export const add = action({
     directory: {
       label: "Directory",
       shown: (values) => !inBucket(values),
-      pattern: "/.*",
       hint: "A new or empty directory on the server, such as /mnt/usb/nasgate. In a cluster, every gateway must see it.",
     },
     bucket: { label: "Bucket", shown: inBucket, pattern: " *[sS]3://.+", hint: "Such as s3://bucket/office. The bucket must exist." },
     ...newSettings,
-    name: { label: "Name", optional: true, advanced: true, hint: "By default the last part of the location." },
+    name: { label: "Name", optional: true, hint: "By default the last part of the location." },
   },
   command: (values) => command("backup add", [locationOf(values)], { name: values.name, ...optionsOf(changesOf(newSettings, values)) }),
   async run(values) {

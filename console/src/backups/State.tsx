@@ -32,10 +32,12 @@ export function verdictOf({ volumes, unknownVolumes, completeAt }: Backup): { to
 /** Such as: Complete as of 14:05, 2.1 GiB to send, checked on 2026-12-18. */
 export function stateOf({ volumes, unknownVolumes, completeAt }: Pick<Backup, "volumes" | "unknownVolumes" | "completeAt">) {
   const unsent = volumes.reduce((sum, one) => sum + one.unsentBytes, 0);
+  const leftOut = volumes.reduce((sum, one) => sum + (one.leftOutDirectories ?? 0), 0);
   const checked = Math.min(...volumes.map((one) => (one.checkedAt ? Date.parse(one.checkedAt) : 0)));
   const incomplete = unknownVolumes.length > 0 ? `Unknown for ${some(unknownVolumes)}` : "Not complete yet";
   return [
     completeAt ? `Complete as of ${minute(completeAt)}` : incomplete,
+    leftOut > 0 && `without ${count(leftOut, "folder")}`,
     unsent > 0 && `${size(unsent)} to send`,
     volumes.length > 0 && (checked ? `checked on ${moment(checked).slice(0, 10)}` : "not checked yet"),
   ]

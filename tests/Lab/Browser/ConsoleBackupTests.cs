@@ -21,7 +21,11 @@ public sealed class ConsoleBackupTests : ConsoleFixture
         await Console.FollowAsync("Add a backup");
         await ConsolePage.SubmitAsync(Console.Dialog, "Directory=/no/such/<i>disk</i>");
         await Expect(Console.Dialog.GetByRole(AriaRole.Alert)).ToContainTextAsync("/no/such/<i>disk</i> does not exist");
-        await ConsolePage.SubmitAsync(Console.Dialog, $"Directory={location}", "Months to keep=12", "Rate in MiB/s=2.5");
+        await ConsolePage.SubmitAsync(Console.Dialog, "Directory=usb/backup");
+        await Expect(Console.Dialog.GetByRole(AriaRole.Alert)).ToContainTextAsync("absolute path of a directory");
+        await Expect(Console.Dialog.GetByLabel("Name")).ToBeVisibleAsync();
+        await Console.InspectAsync("Backup-refused");
+        await ConsolePage.SubmitAsync(Console.Dialog, $"Directory={location} ", "Months to keep=12", "Rate in MiB/s=2.5");
         await Expect(Sheet).ToContainTextAsync(location);
         var key = await Nasgate.RequireAsync("backup", "key");
         await Expect(Sheet).ToContainTextAsync(key);

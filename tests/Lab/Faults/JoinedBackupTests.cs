@@ -13,8 +13,7 @@ public sealed class JoinedBackupTests
     {
         using var machines = new LabMachines();
         var (backup, key, local) = (machines.Directory["backup"], machines.Directory["key"], machines.Directory["local"]);
-        await machines.UpAsync(1, "--listen", "0.0.0.0");
-        await machines.GrowAsync();
+        await machines.CreateAsync();
         await machines.RunAsync(1, "volume", "add", "more");
         foreach (var (volume, owner) in Volumes.Zip([1, 2])) await machines.MoveAsync(volume, owner);
         await machines.AwaitAsync(3, ["machine", "list"], list => ServedBy(list).SequenceEqual(["m1 files", "m2 more"]));
@@ -36,10 +35,33 @@ public sealed class JoinedBackupTests
         Assert.That(checks.Where(check => check.GetProperty("readBytes").GetInt64() >= 3 << 20).Select(NameOf), Is.EquivalentTo(Volumes));
         Assert.That(ServedBy(await machines.AskAsync(3, "machine", "list")), Is.EqualTo(["m1 files", "m2 more"]));
 
-        foreach (var machine in (int[])[1, 2, 3]) machines.PowerOff(machine);
+        await RetrieveAsync(machines);
+
+        foreach (var machine in (int[])[2, 3]) machines.PowerOff(machine);
         await machines.RunAsync(4, "backup", "restore", backup, "--key-file", key);
         await machines.UpAsync(4);
         await machines.ShellAsync(4, $"for volume in files more; do nasgate file get /random --volume $volume | cmp - {local}.$volume; done");
+    }
+
+    // A kernel deletes a folder, and machine 1 loses power as soon as the job that restores it is listed.
+    private static async Task RetrieveAsync(LabMachines machines)
+    {
+        var user = SmbUser.New(machines.Directory, "lab");
+        await machines.ShellAsync(3, $"echo {user.Password} | nasgate user add lab --uid 1500 --password-stdin");
+        using var client = await machines.BootClientAsync(
+            "retrieve.sh", variables: new Dictionary<string, string> { ["LAB_CREDENTIALS"] = user.CredentialsFile, ["LAB_UID"] = "1500" });
+        Assert.That(await client.MarkedAsync("written", LabMachines.StepMax), Is.True, () => client.Tail);
+        await machines.RunAsync(3, "backup", "sync");
+        var point = (await machines.AskAsync(3, "backup", "retrieve", "/team", "--dry-run")).GetProperty("point").GetString()!;
+        client.Go("delete");
+        Assert.That(await client.MarkedAsync("deleted", LabMachines.StepMax), Is.True, () => client.Tail);
+
+        using var retrieve = machines.Start(3, "backup", "retrieve", "/team", "--point", point);
+        await machines.AwaitAsync(3, ["job", "list"], jobs => jobs.GetProperty("items").GetArrayLength() > 0);
+        machines.PowerOff(1);
+        await machines.AwaitAsync(3, ["job", "list"], jobs => jobs.GetProperty("items")[0].GetProperty("state").GetString() == "done");
+        client.Go("compare");
+        (await client.ReportAsync(LabMachines.StepMax)).AssertPassed("compare");
     }
 
     private static string? NameOf(JsonElement report) => report.GetProperty("volume").GetString();
