@@ -10,6 +10,9 @@ public sealed class BackupInventory
     private const int DeletedAtOnce = 1000;
     private const int RequestsMax = 8;
 
+    /// <summary>A larger pack is read into a buffer that is used again.</summary>
+    private const int SmallBytesMax = Pack.BytesMax / RequestsMax;
+
     /// <summary>More damage is found by the next check.</summary>
     private const int DamagedMax = 100_000;
 
@@ -22,8 +25,12 @@ public sealed class BackupInventory
 
     public BackupPoint Point { get; }
 
-    /// <summary>Asked before each deletion. While it is true, a reader needs a point that may have expired, and nothing is deleted.</summary>
+    /// <summary>Asked before each deletion. Nothing is deleted while a reader needs a point, which may have expired.</summary>
     public Func<bool> IsRead { private get; set; } = () => false;
+
+    /// <summary>Runs a part of the reading with memory that it lends, and tells it whether its time has not run out.</summary>
+    public Func<Func<WriterMemory, Func<bool>, Task>, Task> InTurnAsync { private get; set; } =
+        read => read(new WriterMemory(WriterMemory.BytesMax, new SparePacks()), () => true);
 
     /// <summary>False for an object that only ended chains need. Nothing can send that again.</summary>
     public bool IsOfPresentChain(ObjectId id) => _chain.Contains(id);
@@ -63,23 +70,35 @@ public sealed class BackupInventory
         var points = new ObjectSizes();
         await foreach (var (id, _) in _backup.ListPointsAsync(null, cancellation)) points[id] = 1;
         var (damaged, bytes) = (new List<ObjectId>(), 0L);
-        var chosen = _chain.All.Where(
-            one => (one.Id.Writer.Random % (uint)parts + one.Id.Number) % (uint)parts == (ulong)turn % (uint)parts);
-        await foreach (var (stored, isIntact) in ReadAhead.RunAsync(chosen, CheckAsync, 2L * Pack.BytesMax, cancellation, WeightOf))
-        {
-            bytes += stored.Bytes;
-            if (!isIntact && damaged.Count < DamagedMax) damaged.Add(stored.Id);
-        }
-
+        using var chosen = _chain.All.Where(
+            one => (one.Id.Writer.Random % (uint)parts + one.Id.Number) % (uint)parts == (ulong)turn % (uint)parts).GetEnumerator();
+        var hasMore = chosen.MoveNext();
+        while (hasMore) await InTurnAsync(ReadSomeAsync);
         return new CheckResult(damaged, bytes);
 
-        async Task<(ObjectSize Stored, bool IsIntact)> CheckAsync(ObjectSize stored, CancellationToken stop) =>
+        async Task ReadSomeAsync(WriterMemory memory, Func<bool> hasTime)
+        {
+            var checks = ReadAhead.RunAsync(
+                Take(hasTime), (stored, stop) => CheckAsync(stored, memory.Spares, stop), (long)memory.Packs * Pack.BytesMax, cancellation,
+                stored => stored.Bytes > SmallBytesMax ? Pack.BytesMax : SmallBytesMax);
+            await foreach (var (stored, isIntact) in checks)
+            {
+                bytes += stored.Bytes;
+                if (!isIntact && damaged.Count < DamagedMax) damaged.Add(stored.Id);
+            }
+        }
+
+        IEnumerable<ObjectSize> Take(Func<bool> hasTime)
+        {
+            do yield return chosen.Current;
+            while ((hasMore = chosen.MoveNext()) && hasTime());
+        }
+
+        async Task<(ObjectSize Stored, bool IsIntact)> CheckAsync(ObjectSize stored, SparePacks spares, CancellationToken stop) =>
             points.Contains(stored.Id)
                 ? (stored, (await _backup.ReadPointAsync(stored.Id, stop)).Point is not null)
-                : (stored, await IsIntactAsync(stored, stop));
+                : (stored, await IsIntactAsync(stored, spares, stop));
     }
-
-    private static long WeightOf(ObjectSize stored) => Math.Max(stored.Bytes, 2L * Pack.BytesMax / RequestsMax);
 
     // Those of the present chain come first, so that the limit leaves out what cannot be repaired.
     private List<ObjectId> FindWrong(ObjectSizes needed, ObjectSizes found)
@@ -132,11 +151,17 @@ public sealed class BackupInventory
             await Task.WhenAll(some.Select(stored => _backup.Target.RenewLockAsync(stored, cancellation)));
     }
 
-    private async Task<bool> IsIntactAsync(ObjectSize pack, CancellationToken cancellation)
+    private async Task<bool> IsIntactAsync(ObjectSize pack, SparePacks spares, CancellationToken cancellation)
     {
-        var content = await _backup.ReadRangeAsync(new FramePlace(pack.Id, 0, Pack.BytesMax), cancellation);
+        // One byte more shows that a small pack has grown.
+        var buffer = pack.Bytes <= SmallBytesMax ? new byte[pack.Bytes + 1]
+            : spares.Take() is { Length: Pack.BytesMax } spare ? spare
+            : GC.AllocateUninitializedArray<byte>(Pack.BytesMax);
+        var length = await _backup.Target.ReadIntoAsync(_backup.NameOfPack(pack.Id), buffer, cancellation);
         using var cipher = _backup.CipherOfPack(pack.Id);
-        return content?.Length == pack.Bytes && Pack.IsIntact(content, cipher);
+        var isIntact = length == pack.Bytes && Pack.IsIntact(buffer.AsSpan(0, pack.Bytes), cipher);
+        if (buffer.Length == Pack.BytesMax) spares.Give(buffer);
+        return isIntact;
     }
 }
 

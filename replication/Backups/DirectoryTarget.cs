@@ -41,6 +41,9 @@ public sealed class DirectoryTarget(string path) : IBackupTarget
     public Task<byte[]?> GetAsync(string name, int offset, int lengthMax, CancellationToken cancellation) =>
         RunAsync(() => Get(name, offset, lengthMax), cancellation);
 
+    public Task<int?> ReadIntoAsync(string name, byte[] buffer, CancellationToken cancellation) =>
+        RunAsync(() => Read(name, 0, _ => buffer)?.Count, cancellation);
+
     public async IAsyncEnumerable<StoredObject> ListAsync(
         string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
     {
@@ -113,16 +116,22 @@ public sealed class DirectoryTarget(string path) : IBackupTarget
         return content;
     }
 
-    private byte[]? Read(string name, int offset, int lengthMax)
+    private byte[]? Read(string name, int offset, int lengthMax) =>
+        Read(name, offset, left => GC.AllocateUninitializedArray<byte>((int)Math.Clamp(left, 0, lengthMax))) is not { } content ? null
+        : content.Count == content.Array!.Length ? content.Array
+        : [.. content];
+
+    /// <param name="findBuffer">Gets the length of the file behind the offset.</param>
+    private ArraySegment<byte>? Read(string name, int offset, Func<long, byte[]> findBuffer)
     {
         try
         {
             using var file = File.OpenHandle(Path.Join(_root, name));
-            var content = GC.AllocateUninitializedArray<byte>((int)Math.Clamp(RandomAccess.GetLength(file) - offset, 0, lengthMax));
+            var content = findBuffer(RandomAccess.GetLength(file) - offset);
             var done = 0;
             while (done < content.Length && RandomAccess.Read(file, content.AsSpan(done), (long)offset + done) is > 0 and var read)
                 done += read;
-            return done == content.Length ? content : content[..done];
+            return new ArraySegment<byte>(content, 0, done);
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {

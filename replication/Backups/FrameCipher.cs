@@ -39,7 +39,20 @@ internal sealed class FrameCipher(RecoveryKey key, string name) : IDisposable
     }
 
     /// <summary>Null if the bytes are not the frame that was written at this offset.</summary>
-    public byte[]? Open(ReadOnlySpan<byte> frame, int offset)
+    public byte[]? Open(ReadOnlySpan<byte> frame, int offset) => Open(frame, offset, length => GC.AllocateUninitializedArray<byte>(length));
+
+    /// <summary>Opens a frame without keeping its content, which would be garbage.</summary>
+    public bool IsIntact(ReadOnlySpan<byte> frame, int offset)
+    {
+        byte[]? rented = null;
+        var isIntact = Open(frame, offset, length => rented = ArrayPool<byte>.Shared.Rent(length)) is not null;
+        if (rented is not null) ArrayPool<byte>.Shared.Return(rented);
+        return isIntact;
+    }
+
+    public void Dispose() => _gcm.Dispose();
+
+    private byte[]? Open(ReadOnlySpan<byte> frame, int offset, Func<int, byte[]> allocate)
     {
         if (frame.Length <= NonceBytes + TagBytes) return null;
         var buffer = ArrayPool<byte>.Shared.Rent(frame.Length - NonceBytes - TagBytes);
@@ -50,8 +63,8 @@ internal sealed class FrameCipher(RecoveryKey key, string name) : IDisposable
 
             // An intruder has the key, so the length is not trusted.
             if (!ZstandardDecoder.TryGetMaxDecompressedLength(text, out var length) || length is < 0 or > ContentBytesMax) return null;
-            var content = GC.AllocateUninitializedArray<byte>((int)length);
-            return ZstandardDecoder.TryDecompress(text, content, out var written) && written == content.Length ? content : null;
+            var content = allocate((int)length);
+            return ZstandardDecoder.TryDecompress(text, content, out var written) && written == length ? content : null;
         }
         catch (AuthenticationTagMismatchException)
         {
@@ -62,8 +75,6 @@ internal sealed class FrameCipher(RecoveryKey key, string name) : IDisposable
             ArrayPool<byte>.Shared.Return(buffer);
         }
     }
-
-    public void Dispose() => _gcm.Dispose();
 
     private static Span<byte> Context(int offset, Span<byte> bytes)
     {

@@ -26,6 +26,15 @@ public interface IBackupTarget
     /// <summary>Reads a range, which ends early with the object. Null if there is no such object.</summary>
     Task<byte[]?> GetAsync(string name, int offset, int lengthMax, CancellationToken cancellation);
 
+    /// <summary>Reads the beginning of an object into a buffer, and returns its length there. Null if there is no such object.</summary>
+    /// <param name="buffer">After a failure, the target may still be writing to it.</param>
+    async Task<int?> ReadIntoAsync(string name, byte[] buffer, CancellationToken cancellation)
+    {
+        var content = await GetAsync(name, 0, buffer.Length, cancellation);
+        content?.CopyTo(buffer, 0);
+        return content?.Length;
+    }
+
     /// <summary>The objects in a folder and below it, in the ordinal order of their names.</summary>
     /// <param name="folder">Empty, or ending with a slash.</param>
     /// <param name="after">Names up to this one are left out.</param>

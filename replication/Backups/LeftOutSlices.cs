@@ -15,7 +15,7 @@ internal sealed class LeftOutSlices(
     private readonly HashSet<SliceId> _born = [];
     private readonly List<RowVerdict> _verdicts = [];
 
-    /// <summary>Those of the goal, while its journal is followed. Later rows could show a file in another place than the point does.</summary>
+    /// <summary>Those of the goal, while its journal is followed. Later rows could show a file in another place.</summary>
     private (IRowSnapshot Rows, IContentFilter Filter)? _goal;
 
     /// <summary>As of the last goal: the volume has, or had, a directory that is left out.</summary>

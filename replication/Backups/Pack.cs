@@ -37,7 +37,7 @@ internal sealed class Pack(ObjectId id, FrameCipher cipher, byte[] buffer) : IDi
         for (var at = 0; at < lengths.Length; at += sizeof(int))
         {
             var length = BinaryPrimitives.ReadUInt32LittleEndian(lengths.AsSpan(at));
-            if (length > end - offset || cipher.Open(pack.Slice(offset, (int)length), offset) is null) return false;
+            if (length > end - offset || !cipher.IsIntact(pack.Slice(offset, (int)length), offset)) return false;
             offset += (int)length;
         }
 

@@ -9,6 +9,9 @@ internal sealed class BackupCheck(VolumeBackup backup, BackupTask task, Action<D
     public static readonly TimeSpan Period = TimeSpan.FromDays(1);
     private static readonly TimeSpan RebuildPeriod = TimeSpan.FromDays(7);
 
+    /// <summary>For so long at a time, the reading has memory for which a writer may be waiting.</summary>
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(10);
+
     /// <summary>A directory that it may create and delete.</summary>
     private string Scratch => Path.Join(task.Directory, "check");
 
@@ -46,6 +49,7 @@ internal sealed class BackupCheck(VolumeBackup backup, BackupTask task, Action<D
 
         // Reading costs money in a bucket, whose provider checks its disks itself.
         var parts = depth == CheckDepth.All ? 1 : task.Entry.Place.IsBucket() ? 1000 : 30;
+        inventory.InTurnAsync = some => task.Site.Memory.WriteAsync(task.Entry.Id, memory => ReadSomeAsync(some, memory), cancellation);
         var read = await inventory.ReadAsync(parts, now.ToUnixTimeSeconds() / TimeSpan.SecondsPerDay, cancellation);
         var damaged = listed.Damaged.Union(read.Damaged).ToList();
         var earlier = damaged.FindAll(id => !inventory.IsOfPresentChain(id));
@@ -57,6 +61,13 @@ internal sealed class BackupCheck(VolumeBackup backup, BackupTask task, Action<D
             HasRebuilt = rebuilds,
             Earlier = earlier,
         };
+    }
+
+    private async Task<bool> ReadSomeAsync(Func<WriterMemory, Func<bool>, Task> read, WriterMemory memory)
+    {
+        var began = task.Site.Time.GetTimestamp();
+        await read(memory, () => task.Site.Time.GetElapsedTime(began) < Turn);
+        return true;
     }
 
     private bool CanRebuild(BackupPoint point) => point.Content.MissingBaseBytes == 0 && CatalogFiles.HasRoomFor(point, task.Directory);

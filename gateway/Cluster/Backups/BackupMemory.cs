@@ -5,8 +5,8 @@ using Gateway.Replication.Links;
 namespace Gateway.Cluster.Backups;
 
 /// <summary>
-/// The memory that all writers of a process share. A writer waits for its turn before each step. The volumes of one backup take only its
-/// part, so that a target which is slow or hangs does not stop the other backups.
+/// The memory that all writers and checks of a process share. Each waits for its turn before each step. The volumes of one backup take
+/// only its part, so that a target which is slow or hangs does not stop the other backups.
 /// </summary>
 /// <remarks>Any thread. Turns are given in the order in which they were asked for.</remarks>
 /// <param name="bytes">At least <see cref="WriterMemory.BytesMin"/>.</param>
@@ -36,7 +36,7 @@ internal sealed class BackupMemory(long bytes)
             cancellation);
     }
 
-    /// <summary>Lets one volume of a backup be read at a time. That may take hours, so the writers do not wait for it.</summary>
+    /// <summary>Lets one volume of a backup be read at a time. That may take hours, so it takes memory only in turns.</summary>
     public Task<T> CheckAsync<T>(Guid backup, Func<Task<T>> read, CancellationToken cancellation) =>
         HoldAsync(PartOf(backup).Checks, 1, read, cancellation);
 

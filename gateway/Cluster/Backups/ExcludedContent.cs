@@ -26,7 +26,8 @@ internal sealed class ExcludedContent : IContentFilter
     private ExcludedContent(IRowReader rows, List<ulong> tops) => (_rows, _tops) = (rows, [.. tops]);
 
     /// <summary>Null for a volume that has never had an exclusion.</summary>
-    public static IContentFilter? Open(IRowReader rows) => BackupExclusionRows.Find(rows) is { } tops ? new ExcludedContent(rows, tops) : null;
+    public static IContentFilter? Open(IRowReader rows) =>
+        BackupExclusionRows.Find(rows) is { } tops ? new ExcludedContent(rows, tops) : null;
 
     /// <summary>What a reader of the point with these rows must know.</summary>
     public static IEnumerable<string> Warn(IRowReader rows, string volume) =>

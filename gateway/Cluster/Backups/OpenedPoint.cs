@@ -7,7 +7,7 @@ using Gateway.Replication.Slices;
 
 namespace Gateway.Cluster.Backups;
 
-/// <summary>A point whose rows were rebuilt in a scratch directory, for a restore into the running cluster. It only reads the backup.</summary>
+/// <summary>A point whose rows were rebuilt in a scratch directory, for a restore into the running cluster.</summary>
 internal sealed class OpenedPoint(string scratch, TimeProvider time, Action<OpenedPoint> closed) : IBackedUpFiles
 {
     /// <summary>A restore may take days, and should outlast the restart of a router.</summary>
@@ -18,7 +18,7 @@ internal sealed class OpenedPoint(string scratch, TimeProvider time, Action<Open
     private readonly CatalogFiles _files = new(scratch);
     private IBackupTarget? _target;
     private BackupSlices? _slices;
-    private LmdbRowStore? _rows;
+    private Func<IRowView>? _openRows;
 
     public BackupOrigin Origin { get; private set; } = null!;
 
@@ -37,11 +37,12 @@ internal sealed class OpenedPoint(string scratch, TimeProvider time, Action<Open
             }
             catch (Exception error) when (error is BackupException { Fault: BackupFault.Unreachable } or ControlPlaneException)
             {
-                if (!isPatient || time.GetElapsedTime(began) >= OutageMax) throw new BackupException(BackupFault.Unreachable, error.Message, error);
+                if (!isPatient || time.GetElapsedTime(began) >= OutageMax)
+                    throw new BackupException(BackupFault.Unreachable, error.Message, error);
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException or DiskException or LmdbException)
             {
-                throw new BackupException(BackupFault.Refused, $"the data directory cannot hold the backup's metadata: {error.Message}", error);
+                throw new BackupException(BackupFault.Refused, $"the data directory cannot hold the metadata: {error.Message}", error);
             }
         }
     }
@@ -57,10 +58,12 @@ internal sealed class OpenedPoint(string scratch, TimeProvider time, Action<Open
         if (!CatalogFiles.HasRoomFor(Point, scratch))
             throw new BackupException(BackupFault.Full, "the data directory has no space for the names and attributes of the backup");
         _slices = await point.OpenSlicesAsync(_files.Open("catalog"), () => _files.Open("newest"), cancellation);
-        await point.RebuildAsync(_slices, _rows = _files.Open("rows"), cancellation);
+        var rows = _files.Open("rows");
+        await point.RebuildAsync(_slices, rows, cancellation);
+        _openRows = rows.OpenSnapshot;
     }
 
-    public IRowView OpenRows() => _rows!.OpenSnapshot();
+    public IRowView OpenRows() => _openRows!();
 
     public bool Has(SliceRef slice) => _slices!.Has(slice);
 

@@ -37,9 +37,10 @@ internal sealed class OpenedPoints(BackupSite site)
         return await OpenedPoint.AskAsync(
             () => LoadAsync(Add(volume, isAlone: false), origin.Backup, FindAsync, cancellation), isPatient: true, site.Time, cancellation);
 
-        async Task<FoundPoint> FindAsync(Backup backup) => await PointSearch.OpenAsync(backup.Of(origin.Volume), null, cancellation) is { } search
-            ? await search.ReadAsync(origin.Point, cancellation)
-            : throw new BackupException(BackupFault.NotFound, $"{backup.Target.Location} no longer has the volume");
+        async Task<FoundPoint> FindAsync(Backup backup) =>
+            await PointSearch.OpenAsync(backup.Of(origin.Volume), null, cancellation) is { } search
+                ? await search.ReadAsync(origin.Point, cancellation)
+                : throw new BackupException(BackupFault.NotFound, $"{backup.Target.Location} no longer has the volume");
     }
 
     private OpenedPoint Add(string volume, bool isAlone)
@@ -60,16 +61,18 @@ internal sealed class OpenedPoints(BackupSite site)
         lock (_gate) _opened.Remove(point);
     }
 
-    private async Task<OpenedPoint> LoadAsync(OpenedPoint point, Guid id, Func<Backup, Task<FoundPoint>> find, CancellationToken cancellation)
+    private async Task<OpenedPoint> LoadAsync(
+        OpenedPoint point, Guid id, Func<Backup, Task<FoundPoint>> find, CancellationToken cancellation)
     {
         try
         {
             var record = await BackupsRecord.In(site.Control).FindAsync(cancellation);
-            var entry = record?.Backups.Find(one => one.Id == id) ?? throw new BackupException(BackupFault.NotFound, "the backup was removed");
+            var entry = record?.Backups.Find(one => one.Id == id)
+                ?? throw new BackupException(BackupFault.NotFound, "the backup was removed");
             var key = RecoveryKey.Parse(site.Seal.OpenSetting(record.RecoveryKey!));
             var backup = await point.ConnectAsync(entry.Place.Unseal(site.Seal).Open(null, site.Time), key, cancellation);
             if (backup.Id != id && backup.Id != Guid.Empty)
-                throw new BackupException(BackupFault.NotFound, $"{entry.Place} has another backup than {entry.Name}: is its disk mounted?");
+                throw new BackupException(BackupFault.NotFound, $"{entry.Place} has another backup than {entry.Name}");
             await point.LoadAsync(id, await find(backup), cancellation);
             return point;
         }

@@ -18,9 +18,10 @@ internal sealed record PointChoice(DateTimeOffset? At = null, string? Volume = n
     public TimeProvider Time { get; init; } = BootTimeProvider.Instance;
 
     /// <summary>The id of a point as a user has typed it.</summary>
+    /// <exception cref="SettingException">It has another form.</exception>
     public static string ReadId(string text) => text.Trim() is { Length: ObjectId.ShortLength } id && id.All(char.IsAsciiHexDigit)
         ? id.ToLowerInvariant()
-        : throw OperationException.Invalid($"--point takes the {ObjectId.ShortLength} hex digits that backup points --all prints");
+        : throw new SettingException($"--point takes the {ObjectId.ShortLength} hex digits that backup points --all prints");
 
     /// <summary>Chooses the point with an id that <c>backup points</c> has printed.</summary>
     /// <exception cref="BackupException">The backup cannot be read, or has no such point.</exception>

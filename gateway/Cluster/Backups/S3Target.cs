@@ -57,15 +57,11 @@ internal sealed class S3Target(S3Place place, TimeSpan? lockFor, TimeProvider ti
         }
     }
 
-    public async Task<byte[]?> GetAsync(string name, int offset, int lengthMax, CancellationToken cancellation)
-    {
-        if (!await Versions.AreKeptAsync(cancellation)) return await ReadAsync(null);
-        if (Versions.Recall(name) is { } known && await ReadAsync(known) is { } content) return content;
-        return await Versions.FindFirstAsync(name, cancellation) is { } first ? await ReadAsync(first) : null;
+    public async Task<byte[]?> GetAsync(string name, int offset, int lengthMax, CancellationToken cancellation) =>
+        (await ReadFirstVersionAsync(name, new WantedRange(offset, lengthMax, null), cancellation))?.Array;
 
-        Task<byte[]?> ReadAsync(string? version) => _requests.SendAsync(
-            "read objects", client => ReadRangeAsync(client, name, version, offset, lengthMax, cancellation), cancellation);
-    }
+    public async Task<int?> ReadIntoAsync(string name, byte[] buffer, CancellationToken cancellation) =>
+        (await ReadFirstVersionAsync(name, new WantedRange(0, buffer.Length, buffer), cancellation))?.Count;
 
     public async IAsyncEnumerable<StoredObject> ListAsync(
         string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
@@ -112,9 +108,21 @@ internal sealed class S3Target(S3Place place, TimeSpan? lockFor, TimeProvider ti
     private async Task<string?> FindVersionAsync(StoredObject stored, CancellationToken cancellation) =>
         await Versions.AreKeptAsync(cancellation) ? stored.Version ?? await Versions.FindFirstAsync(stored.Name, cancellation) : null;
 
-    private async Task<byte[]?> ReadRangeAsync(
-        IAmazonS3 client, string name, string? version, int offset, int lengthMax, CancellationToken cancellation)
+    private async Task<ArraySegment<byte>?> ReadFirstVersionAsync(string name, WantedRange wanted, CancellationToken cancellation)
     {
+        if (!await Versions.AreKeptAsync(cancellation)) return await ReadAsync(null);
+        if (Versions.Recall(name) is { } known && await ReadAsync(known) is { } content) return content;
+        return await Versions.FindFirstAsync(name, cancellation) is { } first ? await ReadAsync(first) : default(ArraySegment<byte>?);
+
+        Task<ArraySegment<byte>?> ReadAsync(string? version) => _requests.SendAsync(
+            "read objects", client => ReadRangeAsync(client, name, version, wanted, cancellation), cancellation);
+    }
+
+    private async Task<ArraySegment<byte>?> ReadRangeAsync(
+        IAmazonS3 client, string name, string? version, WantedRange wanted, CancellationToken cancellation)
+    {
+        var (offset, lengthMax, buffer) = wanted;
+
         // HTTP has no empty range.
         var range = new ByteRange(offset, (long)offset + Math.Max(lengthMax, 1) - 1);
         var request = new GetObjectRequest { BucketName = place.Bucket, Key = place.Prefix + name, VersionId = version, ByteRange = range };
@@ -125,15 +133,21 @@ internal sealed class S3Target(S3Place place, TimeSpan? lockFor, TimeProvider ti
             if (offset > 0 && response.ContentRange?.StartsWith($"bytes {offset}-", StringComparison.Ordinal) != true)
                 throw new BackupException(BackupFault.Refused, $"{_requests.Failures.Server} cannot read a part of an object");
             using var watchdog = new S3Watchdog(time, cancellation);
-            return await watchdog.ReadAsync(response.ResponseStream, response.ContentLength, lengthMax);
+            if (buffer is null) return await watchdog.ReadAsync(response.ResponseStream, response.ContentLength, lengthMax);
+            using var into = new MemoryStream(buffer);
+            await watchdog.CopyAsync(response.ResponseStream, into, lengthMax);
+            return new ArraySegment<byte>(buffer, 0, (int)into.Position);
         }
         catch (AmazonS3Exception answer) when (answer.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
         {
-            return [];
+            return ArraySegment<byte>.Empty;
         }
         catch (AmazonS3Exception answer) when (S3Failures.IsGone(answer.ErrorCode))
         {
             return null;
         }
     }
+
+    /// <param name="Buffer">Null for a new array that the content fills.</param>
+    private readonly record struct WantedRange(int Offset, int LengthMax, byte[]? Buffer);
 }

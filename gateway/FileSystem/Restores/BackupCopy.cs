@@ -1,7 +1,6 @@
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Tables;
-using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using static Gateway.FileSystem.Restores.RestoreStep;
 
@@ -55,7 +54,8 @@ internal sealed class BackupCopy(TreeServices tree, IBackedUpFiles backup)
             // If this fails too, the volume is lost, and the nodes collect the slices of its epoch.
             var written = fetches.SelectMany(fetch => fetch.Copies.Values).Select(extents => extents[0].Slice);
             var unused = written.Except(used.OfType<Attach>().SelectMany(attach => attach.Slices));
-            await Task.WhenAll(unused.Select(slice => tree.Store.ExecuteAsync(new AbandonMutation(slice), CancellationToken.None).AsTask()));
+            await Task.WhenAll(
+                unused.Select(slice => tree.Store.ExecuteAsync(new AbandonMutation(slice), CancellationToken.None).AsTask()));
         }
     }
 

@@ -21,7 +21,8 @@ internal static class BackupExclusionRows
     public static List<ulong>? Find(IRowReader rows)
     {
         if (!rows.TryGet(RowKeys.BackupExclusions, out var row)) return null;
-        if (row.Length % sizeof(ulong) != 1 || row[0] != Version) throw new InvalidDataException("The exclusions of the backup are malformed.");
+        if (row.Length % sizeof(ulong) != 1 || row[0] != Version)
+            throw new InvalidDataException("The exclusions of the backup are malformed.");
 
         var listed = new List<ulong>();
         for (row = row[1..]; !row.IsEmpty; row = row[sizeof(ulong)..]) listed.Add(BinaryPrimitives.ReadUInt64LittleEndian(row));

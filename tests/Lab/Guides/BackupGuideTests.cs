@@ -16,8 +16,7 @@ public sealed class BackupGuideTests : OperateFixture
         await TypeAsync('a', backup.Take("backup add s3", here) + $"nasgate backup key > {outside["key"]}");
         await TypeAsync('b', backup.Take("backup sync") + backup.Take("backup set") + backup.Take("backup verify"), "yes");
         await TypeAsync('b', "nasgate backup remove; " + backup.Take("backup add /mnt", here) + "nasgate backup sync");
-        await TypeAsync('b', "nasgate file remove /projects/plan.txt; " + backup.Take("backup retrieve /projects --dry-run"));
-        await TypeAsync('b', "nasgate file get /projects/plan.txt | grep one; nasgate file mkdir /camera; " + backup.Take("backup exclude"));
+        await TypeAsync('b', Page("retrieve").Take("backup retrieve") + "nasgate file mkdir /camera; " + backup.Take("backup exclude"));
         await TypeAsync('c', backup.Take("backup extract", [.. here, "/srv/plans", "/mnt/plans"]) + "grep -r one /mnt/plans");
 
         foreach (var machine in "abc") PowerOff(machine);

@@ -158,7 +158,7 @@ public sealed class PointSearchTests
     public async Task A_newer_point_is_not_passed_over_like_a_damaged_one()
     {
         var sample = await CopyAsync();
-        sample.Forge(sample.Points[5].Id, Encoding.UTF8.GetBytes("""{"format":2,"all":"different"}"""));
+        sample.Forge(sample.Points[5].Id, Encoding.UTF8.GetBytes("""{"format":3,"all":"different"}"""));
         Assert.That((await FailureOf(sample.RestoreAsync())).Fault, Is.EqualTo(BackupFault.TooNew));
     }
 

@@ -45,7 +45,7 @@ internal sealed class BackupExclusions(GatewayParts gateway)
         if (Ancestors.Attached(rows, directory).Skip(1).FirstOrDefault(one => all.Contains(one.Number)).Number is not 0 and var above)
             return OperationException.Conflict($"{path} is left out with {PlainText.Of(InodePath.Of(rows, above))}");
         if (all.Contains(directory) == excludes)
-            return excludes ? null : OperationException.Conflict($"{path} is not left out", "nasgate backup exclusions lists those that are");
+            return excludes ? null : OperationException.Conflict($"{path} is not left out", "see nasgate backup exclusions");
         if (excludes && all.Count >= BackupExclusionRows.DirectoriesMax)
             return OperationException.LimitExceeded(BackupExclusionRows.DirectoriesMax, "directories that are left out");
 

@@ -9,6 +9,7 @@ using Gateway.Hosting;
 using Gateway.Hosting.Monitoring;
 using Gateway.Replication.Backups;
 using Gateway.Replication.Control;
+using Gateway.Settings;
 
 namespace Gateway.Administration.Operations.Backups;
 
@@ -39,7 +40,10 @@ internal sealed class BackupRetrieval(GatewayParts gateway, BackupOperations bac
         var found = new Retrieval(planned, point.Origin.Point.ToShortString(), warnings, risks);
         if (order.IsDryRun) return found;
         if (found.Risks is [_, ..] && !asked.AcceptRisks)
-            throw OperationException.Conflict($"nothing was changed. {string.Join(' ', found.Risks)}", "--dry-run shows more, and --yes goes on");
+        {
+            var reasons = string.Join(' ', risks).TrimEnd('.');
+            throw OperationException.Conflict($"nothing was changed. {reasons}", "--dry-run shows more, and --yes goes on");
+        }
 
         await gateway.Formats.RaiseAsync(gateway.Control, Need, cancellation);
         var done = await tree.History.Restore.RunAsync(order with { Backup = point }, cancellation);
@@ -63,13 +67,22 @@ internal sealed class BackupRetrieval(GatewayParts gateway, BackupOperations bac
         }
     }
 
-    private static string? ReadPoint(Retrieve asked) => asked.Point is null ? null
-        : asked.At is null ? PointChoice.ReadId(asked.Point)
-        : throw OperationException.Invalid("give --at or --point, not both");
+    private static string? ReadPoint(Retrieve asked)
+    {
+        if (asked is { Point: not null, At: not null }) throw OperationException.Invalid("give --at or --point, not both");
+        try
+        {
+            return asked.Point is null ? null : PointChoice.ReadId(asked.Point);
+        }
+        catch (SettingException error)
+        {
+            throw OperationException.Invalid(error.Message);
+        }
+    }
 
     private static OperationException Explain(RestoreResult done, RestoreOrder order) => done.Status == FileStatus.NoEntry
         ? new OperationException(
-            ErrorCode.NotFound, $"the backup has no {done.Missing} as of {Settings.PointInTimeText.Format(done.Second)}",
+            ErrorCode.NotFound, $"the backup has no {done.Missing} as of {PointInTimeText.Format(done.Second)}",
             "for a deleted file, give --at a time before. Paths are case-sensitive, and start at the root of the volume")
         : new OperationException(FileErrors.CodeOf(done.Status), done.Problem ?? RestoreOperations.Describe(done, order));
 
@@ -99,7 +112,8 @@ internal sealed class BackupRetrieval(GatewayParts gateway, BackupOperations bac
         if (tree.Store.ShownSpace.AvailableBytes is var free && planned.Changes.ContentBytes > free)
         {
             throw new OperationException(
-                ErrorCode.NoSpace, $"the restore needs {Mebibytes(planned.Changes.ContentBytes)}, and the volume has {Mebibytes(free)} free",
+                ErrorCode.NoSpace,
+                $"the restore needs {Mebibytes(planned.Changes.ContentBytes)}, and the volume has {Mebibytes(free)} free",
                 "files that it replaces free no space before it ends. Delete those first, restore a smaller folder, or add a disk");
         }
     }

@@ -43,6 +43,10 @@ internal abstract class TargetContract(Func<Task<S3Server>> start, bool hasLocks
         await Target.PutAsync("v/packs/1", buffer.AsMemory(7, 20 << 20), default);
 
         Assert.That(await Target.GetAsync("v/packs/1", 0, int.MaxValue, default), Is.EqualTo(buffer[7..^3]));
+        var into = new byte[21 << 20];
+        Assert.That(await Target.ReadIntoAsync("v/packs/1", into, default), Is.EqualTo(20 << 20));
+        Assert.That(into[..(20 << 20)], Is.EqualTo(buffer[7..^3]));
+        Assert.That(await Target.ReadIntoAsync("v/packs/2", into, default), Is.Null);
     }
 
     [Test]
