@@ -13,7 +13,8 @@ public sealed class JoinedBackupTests
     {
         using var machines = new LabMachines();
         var (backup, key, local) = (machines.Directory["backup"], machines.Directory["key"], machines.Directory["local"]);
-        await machines.CreateAsync();
+        await machines.UpAsync(1, "--listen", "0.0.0.0");
+        await machines.GrowAsync();
         await machines.RunAsync(1, "volume", "add", "more");
         foreach (var (volume, owner) in Volumes.Zip([1, 2])) await machines.MoveAsync(volume, owner);
         await machines.AwaitAsync(3, ["machine", "list"], list => ServedBy(list).SequenceEqual(["m1 files", "m2 more"]));
@@ -49,20 +50,25 @@ public sealed class JoinedBackupTests
         var user = SmbUser.New(machines.Directory, "lab");
         await machines.ShellAsync(3, $"echo {user.Password} | nasgate user add lab --uid 1500 --password-stdin");
         using var client = await machines.BootClientAsync(
-            "retrieve.sh", variables: new Dictionary<string, string> { ["LAB_CREDENTIALS"] = user.CredentialsFile, ["LAB_UID"] = "1500" });
-        Assert.That(await client.MarkedAsync("written", LabMachines.StepMax), Is.True, () => client.Tail);
+            "retrieve.sh", LabMachines.AddressOf(1), new Dictionary<string, string> { ["LAB_CREDENTIALS"] = user.CredentialsFile, ["LAB_UID"] = "1500" });
+        await RequireMarkAsync(client, "written");
         await machines.RunAsync(3, "backup", "sync");
         var point = (await machines.AskAsync(3, "backup", "retrieve", "/team", "--dry-run")).GetProperty("point").GetString()!;
         client.Go("delete");
-        Assert.That(await client.MarkedAsync("deleted", LabMachines.StepMax), Is.True, () => client.Tail);
+        await RequireMarkAsync(client, "deleted");
 
         using var retrieve = machines.Start(3, "backup", "retrieve", "/team", "--point", point);
         await machines.AwaitAsync(3, ["job", "list"], jobs => jobs.GetProperty("items").GetArrayLength() > 0);
         machines.PowerOff(1);
         await machines.AwaitAsync(3, ["job", "list"], jobs => jobs.GetProperty("items")[0].GetProperty("state").GetString() == "done");
+        await machines.MoveAsync("files", 2);
+        await File.WriteAllTextAsync(Path.Join(client.Work, "owner"), LabMachines.AddressOf(2));
         client.Go("compare");
         (await client.ReportAsync(LabMachines.StepMax)).AssertPassed("compare");
     }
+
+    private static async Task RequireMarkAsync(GuestKernel client, string name) => Assert.That(
+        await client.MarkedAsync(name, LabMachines.StepMax), Is.True, () => File.ReadAllText(Path.Join(client.Work, "begin.log")));
 
     private static string? NameOf(JsonElement report) => report.GetProperty("volume").GetString();
 

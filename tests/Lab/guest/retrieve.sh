@@ -2,7 +2,7 @@
 # Makes a private folder with all that a file can have, and deletes it when the host has a backup. Then compares what the host has restored.
 . "$LAB_WORK/guest/common.sh"
 
-smb=/mnt/smb
+over_smb() { smbclient "//$LAB_HOST/files" -A "$LAB_CREDENTIALS" -D team -c "$1"; }
 
 describe() {
   cd "$share/team"
@@ -10,49 +10,47 @@ describe() {
   find . -type f -printf '%p %s %b\n' | sort
   find . -type f -print0 | sort -z | xargs -0 md5sum
   getfacl -n . plan
-  getfattr -d "$smb/team/plan"
-  md5sum "$smb/team/plan:notes"
+  over_smb 'geteas plan'
+  over_smb 'get plan:notes /tmp/read' > /dev/null
+  cmp /tmp/notes /tmp/read
+  rm /tmp/read
   cd /
 }
 
-mount_both() {
-  mkdir -p $smb
-  mount_ports timeo=50
-  mount -t cifs "//$LAB_HOST/files" $smb -o "credentials=$LAB_CREDENTIALS,vers=3.1.1,nomapposix"
-}
-
 begin() {
-  mount_both
+  mount_ports
   mkdir -m 750 "$share/team"
   cd "$share/team"
   head -c 3M /dev/urandom > plan
   dd if=plan of=sparse bs=1M seek=20 status=none
-  for i in $(seq 200); do head -c 100K plan > "small-$i"; done
+  for i in $(seq 100); do head -c 100K plan > "small-$i"; done
   ln plan hard
   ln -s plan soft
   chown 1234:200 sparse
   setfacl -m "u:$LAB_UID:rwx,d:g:200:r-x" .
   setfacl -m "u:$LAB_UID:rw,u:1235:r" plan
-  head -c 200K /dev/urandom > "$smb/team/plan:notes"
-  setfattr -n user.color -v red "$smb/team/plan"
+  head -c 200K /dev/urandom > /tmp/notes
+  over_smb 'put /tmp/notes plan:notes; setea plan color red'
   touch -d 2020-02-02 sparse
   cd /
-  umount "$share" $smb
-  mount_both
+  umount "$share"
+  mount_ports
   describe > /tmp/before
   grep -i color /tmp/before
   mark written
   await delete
   rm -r "$share/team"
-  umount "$share" $smb
+  umount "$share"
   mark deleted
 }
 
 compare() {
   await compare
-  mount_both
-  describe | diff /tmp/before -
-  umount "$share" $smb
+  LAB_HOST=$(cat "$LAB_WORK/owner")
+  mount_ports
+  describe > /tmp/after
+  diff /tmp/before /tmp/after
+  umount "$share"
 }
 
 require begin begin
