@@ -32,6 +32,10 @@ groups:
         for: 5m
         annotations:
           summary: "{{ $labels.volume }} is more than 90% full"
+      - alert: WriterRefused
+        expr: max by (volume) (last_over_time(nasgate_volume_history_refused_writers[1m])) > 0
+        annotations:
+          summary: "{{ $labels.volume }} refuses a writer to keep its history; nasgate alert list names the writer"
       - alert: HistoryShortened
         expr: max by (volume) (last_over_time(nasgate_volume_history_shortened[1m])) == 1
         annotations:

@@ -137,4 +137,7 @@ public enum FileStatus
 
     /// <summary>The inode cannot be moved or linked into another quota directory. Clients copy it instead.</summary>
     CrossDevice,
+
+    /// <summary>The history has given up the content of this version, because space was short.</summary>
+    VersionDropped,
 }

@@ -12,6 +12,9 @@ public sealed record FileTreeOptions
     /// <summary>Whether every gateway that may take the volume over knows a format. Must not block.</summary>
     public Func<FormatNeed, bool> Allows { get; init; } = _ => true;
 
+    /// <summary>Makes sure that no gateway without a feature can start. False while one is older.</summary>
+    public Func<FormatNeed, CancellationToken, Task<bool>> TryRaiseFormatAsync { get; init; } = (_, _) => Task.FromResult(true);
+
     /// <summary>Memory for written data that is not durable yet, all files together. Writers wait beyond it.</summary>
     public long WriteBackBytesMax { get; init; } = 64L << 20;
 

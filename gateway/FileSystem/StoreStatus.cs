@@ -11,6 +11,7 @@ internal static class StoreStatus
         StoreOutcome.NoSpace => FileStatus.NoSpace,
         StoreOutcome.Damaged => FileStatus.InputOutput,
         StoreOutcome.ReadOnly => FileStatus.ReadOnly,
+        StoreOutcome.Dropped => FileStatus.VersionDropped,
         StoreOutcome.Pruned => FileStatus.Stale,
         _ => FileStatus.Unavailable,
     };

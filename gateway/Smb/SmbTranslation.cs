@@ -15,6 +15,7 @@ internal static class SmbTranslation
             FileStatus.NoEntry => NtStatus.ObjectNameNotFound,
             FileStatus.PathNotFound => NtStatus.ObjectPathNotFound,
             FileStatus.InputOutput => NtStatus.DataError,
+            FileStatus.VersionDropped => NtStatus.FileDeleted,
             FileStatus.Exists => NtStatus.ObjectNameCollision,
             FileStatus.NotDirectory => NtStatus.NotADirectory,
             FileStatus.IsDirectory => NtStatus.FileIsADirectory,

@@ -129,6 +129,12 @@ public sealed record HistoryStatus
     /// <summary>Size of the files' content that only the window needs, as far as it was counted last.</summary>
     public required long Bytes { get; init; }
 
+    /// <summary>The part of <see cref="Bytes"/> that does not give way to every writer.</summary>
+    public long ProtectedBytes { get; init; }
+
+    /// <summary>Those whose writes are refused to keep that part, the heaviest writer first.</summary>
+    public IReadOnlyList<Author> RefusedWriters { get; init; } = [];
+
     /// <summary>Less is kept, because the nodes were nearly full.</summary>
     public required bool IsShortened { get; init; }
 

@@ -27,6 +27,9 @@ internal static class StoreKeys
     /// <summary>How much history is kept.</summary>
     public static ReadOnlySpan<byte> HistoryFloor => [Prefix, (byte)'f'];
 
+    /// <summary>Which part of the history does not give way to a shortage.</summary>
+    public static ReadOnlySpan<byte> HistoryProtection => [Prefix, (byte)'g'];
+
     /// <summary>Followed by run (4) and part (2): a slice with old values of a full run.</summary>
     public static ReadOnlySpan<byte> SlicedRun => [Prefix, (byte)'h'];
 
@@ -62,6 +65,9 @@ internal static class StoreKeys
 
     /// <summary>Exists while the history is shorter than its window, because space was low.</summary>
     public static ReadOnlySpan<byte> HistoryShortened => [Prefix, (byte)'w'];
+
+    /// <summary>Followed by slice (16): the history has given it up, because space was short.</summary>
+    public static ReadOnlySpan<byte> DroppedSlice => [Prefix, (byte)'x'];
 
     /// <summary>Followed by epoch (8) and number (4): the nodes of a tray.</summary>
     public static ReadOnlySpan<byte> Tray => [Prefix, (byte)'y'];

@@ -1,6 +1,7 @@
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
+using Gateway.Replication.Store.History;
 using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
@@ -25,7 +26,7 @@ public interface IVolumeStore
     /// <summary>The space of the volume, as its nodes have reported it.</summary>
     StoreSpace Space { get; }
 
-    /// <summary>The space that clients see, in which deleted content is free at once. It is an estimate, and admits no change.</summary>
+    /// <summary>The space in which deleted content is free at once, unless it is protected. An estimate that admits no change.</summary>
     StoreSpace ShownSpace => Space;
 
     /// <summary>
@@ -37,6 +38,9 @@ public interface IVolumeStore
     /// <summary>The directories whose files are written with a protection of their own.</summary>
     IReadOnlyList<ContentClass> Classes => [];
 
+    /// <summary>The <see cref="ShownSpace"/> for one client: with what gives way only to it, and without the reserve for others.</summary>
+    StoreSpace SpaceShownTo(Author author) => ShownSpace;
+
     /// <summary>
     /// NoSpace if so many bytes do not fit. If the history can give up space, completes when it has done so, or with Unavailable if that
     /// takes long.
@@ -44,10 +48,15 @@ public interface IVolumeStore
     ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation = default) =>
         ValueTask.FromResult(Space.AvailableBytes < bytes ? StoreOutcome.NoSpace : StoreOutcome.Ok);
 
+    /// <summary>The same for a write of a client, which must leave the reserve for others.</summary>
+    /// <param name="bufferedBytes">What has been admitted, and is not on the nodes yet.</param>
+    ValueTask<StoreOutcome> AdmitWriteAsync(Author author, long bytes, long bufferedBytes, CancellationToken cancellation = default) =>
+        FindSpaceAsync(bytes + bufferedBytes, cancellation);
+
     /// <summary>
-    /// Whether so many bytes fit into <see cref="Space"/>. Waits while they fit only into <see cref="ShownSpace"/>, and frees nothing.
+    /// Whether an author could write so many bytes. Waits while they fit only into <see cref="SpaceShownTo"/>, and frees nothing.
     /// </summary>
-    ValueTask<bool> HasSpaceAsync(long bytes, CancellationToken cancellation = default) =>
+    ValueTask<bool> HasSpaceAsync(long bytes, Author author = default, CancellationToken cancellation = default) =>
         ValueTask.FromResult(bytes <= Space.AvailableBytes);
 
     /// <summary>
@@ -114,6 +123,9 @@ public enum StoreOutcome
 
     /// <summary>The history cannot be changed.</summary>
     ReadOnly,
+
+    /// <summary>The history has given up this version, because space was short. Only for reads in views of the history.</summary>
+    Dropped,
 }
 
 public readonly record struct SliceWriteResult(StoreOutcome Outcome, SliceRef Slice);
@@ -140,6 +152,9 @@ public abstract class Mutation
 
     /// <summary>False for a change that is not to wait for space on full nodes.</summary>
     public virtual bool NeedsSpace => !FreesSpace;
+
+    /// <summary>Who asks for the change. On full nodes, it may wait for the history that gives way only to this author.</summary>
+    public virtual Author Author => default;
 
     /// <summary>
     /// Checks everything, and changes rows only when it will succeed. Runs on the sequencer, so it must not block, wait or keep the
@@ -191,6 +206,6 @@ public abstract class MutationContext : IRowReader
     /// need it any longer.
     /// </summary>
     /// <param name="slice">The slice.</param>
-    /// <param name="isInWindow">False if no view by time shows it. It then stays only for a snapshot.</param>
-    public abstract void Discard(SliceRef slice, bool isInWindow = true);
+    /// <param name="retention">When the history may give it up.</param>
+    public abstract void Discard(SliceRef slice, RetentionClass retention = default);
 }

@@ -29,6 +29,8 @@ public abstract class ReadOnlyStore(IVolumeStore present) : IVolumeStore
 
     public abstract IRowView OpenSnapshot();
 
+    public StoreSpace SpaceShownTo(Author author) => present.SpaceShownTo(author);
+
     public StoreOutcome OpenHistory(in Moment moment, out IRowView? rows) => present.OpenHistory(moment, out rows);
 
     public ValueTask<StoreOutcome> ConfirmReadAsync(CancellationToken cancellation = default) =>
@@ -40,7 +42,7 @@ public abstract class ReadOnlyStore(IVolumeStore present) : IVolumeStore
 
     public bool TryReadAhead(SliceRef slice) => present.TryReadAhead(slice);
 
-    public ValueTask<StoreOutcome> ReadSliceAsync(
+    public virtual ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>
         present.ReadSliceAsync(slice, offset, destination, cancellation);
 }

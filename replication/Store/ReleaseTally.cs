@@ -1,3 +1,5 @@
+using Gateway.Replication.Store.History;
+
 namespace Gateway.Replication.Store;
 
 /// <summary>Adds up the content that the committed mutations of this owner have released. Only reports of free space use it.</summary>
@@ -29,9 +31,9 @@ internal sealed class ReleaseTally
 /// <param name="Window">What the window of the history has gained; negative if it has lost more.</param>
 /// <param name="Discarded">What the nodes may delete.</param>
 /// <param name="Named">What the snapshots have gained.</param>
-/// <param name="SnapshotChanges">Each may move slices between the window and the snapshots, which these sums do not show.</param>
-internal readonly record struct ReleasedBytes(long Window = 0, long Discarded = 0, long Named = 0, long SnapshotChanges = 0)
+/// <param name="RuleChanges">Of snapshots and of the protection. Each may move slices between these sums, which they do not show.</param>
+internal readonly record struct ReleasedBytes(ClassBytes Window = default, long Discarded = 0, long Named = 0, long RuleChanges = 0)
 {
     public ReleasedBytes Plus(ReleasedBytes other) =>
-        new(Window + other.Window, Discarded + other.Discarded, Named + other.Named, SnapshotChanges + other.SnapshotChanges);
+        new(Window.Plus(other.Window), Discarded + other.Discarded, Named + other.Named, RuleChanges + other.RuleChanges);
 }

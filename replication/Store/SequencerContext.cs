@@ -18,6 +18,9 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
     private SnapshotTable? _snapshots;
     private SliceId? _highestMark;
 
+    /// <summary>Null after it has changed.</summary>
+    private HistoryProtection? _protection;
+
     public override ulong Epoch => epoch;
 
     private IRowSnapshot Committed => _committed ??= rows.OpenSnapshot();
@@ -75,18 +78,22 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
 
     protected override SliceId FindHighestMark() => _highestMark ??= base.FindHighestMark();
 
-    protected override void CountDead(SliceId slice, uint death, int bytes)
+    protected override void CountDead(in DeadSlice dead, int bytes)
     {
         _snapshots ??= SnapshotTable.Read(this);
-        _batch.Released = _batch.Released.Plus(_snapshots.Need(slice, death) ? new(Named: bytes) : new(Window: bytes));
+        _protection ??= HistoryProtection.Read(this);
+        var released = _batch.Released;
+        _batch.Released = _snapshots.Need(dead.Slice.Id, dead.Death)
+            ? released with { Named = released.Named + bytes }
+            : released with { Window = released.Window.Plus(_protection.ClassOf(dead), bytes) };
     }
 
     private void Change(RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        if (Snapshot.IsKey(key))
+        if (Snapshot.IsKey(key) || key.SequenceEqual(StoreKeys.HistoryProtection))
         {
-            (_snapshots, _highestMark) = (null, null);
-            _batch.Released = _batch.Released.Plus(new ReleasedBytes(SnapshotChanges: 1));
+            (_snapshots, _highestMark, _protection) = (null, null, null);
+            _batch.Released = _batch.Released.Plus(new ReleasedBytes(RuleChanges: 1));
         }
 
         overlay.Set(_batch, _batch.Add(change, key, value));

@@ -70,8 +70,8 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
         SystemRows.WriteLiveSliceKey(slice.Id, key);
         if (TryGet(key, out var value) && SystemRows.TryReadDeath(value, out var death))
         {
+            UncountDead(slice, death);
             DeleteRow(DeadSlice.Key(death, slice.Id));
-            CountDead(slice.Id, death, -slice.Length);
         }
         else
         {
@@ -85,14 +85,15 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
         PutRow(key, live);
     }
 
-    public sealed override void Discard(SliceRef slice, bool isInWindow = true)
+    public sealed override void Discard(SliceRef slice, RetentionClass retention = default)
     {
         Span<byte> key = stackalloc byte[SystemRows.LiveSliceKeyBytes];
         SystemRows.WriteLiveSliceKey(slice.Id, key);
         if (!TryGet(key, out var value)) throw new InvalidOperationException($"Slice {slice.Id} is not referenced.");
-        if (SystemRows.TryReadDeath(value, out var death)) CountDead(slice.Id, death, -slice.Length);
+        if (SystemRows.TryReadDeath(value, out var death)) UncountDead(slice, death);
 
         // What was never visible is not in the history.
+        var isInWindow = retention != RetentionClass.None;
         if (_isSystem || !moments.HasHistory || _new.Contains(slice.Id) || !isInWindow && slice.Id >= FindHighestMark())
         {
             DeleteRow(key);
@@ -104,8 +105,11 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
         Span<byte> dead = stackalloc byte[SystemRows.DeadSliceBytes];
         SystemRows.WriteDeadSliceValue(slice, moments.Number, dead);
         PutRow(key, dead);
-        PutRow(DeadSlice.Key(moments.Number, slice.Id), DeadSlice.Value(slice.Length));
-        CountDead(slice.Id, moments.Number, slice.Length);
+
+        // Without a history, it is kept only for a snapshot, and nobody misses it once that has gone.
+        if (!isInWindow) retention = HistoryProtection.IsOn(this) ? RetentionClass.Superseded : RetentionClass.Protected;
+        PutRow(DeadSlice.Key(moments.Number, slice.Id), DeadSlice.Value(slice.Length, retention));
+        CountDead(new DeadSlice(moments.Number, slice, retention), slice.Length);
     }
 
     protected abstract void PutRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
@@ -127,9 +131,12 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
     protected virtual SliceId FindHighestMark() => SnapshotMarks.FindHighest(this);
 
     /// <summary>The slice has entered the history, or has left it if the bytes are negative.</summary>
-    protected virtual void CountDead(SliceId slice, uint death, int bytes)
+    protected virtual void CountDead(in DeadSlice dead, int bytes)
     {
     }
+
+    private void UncountDead(SliceRef slice, uint death) =>
+        CountDead(DeadSlice.Find(this, death, slice.Id) ?? new DeadSlice(death, slice), -slice.Length);
 
     private void BeginMomentIfDue()
     {

@@ -25,6 +25,10 @@ internal static class DiskFiller
         }
     }
 
+    /// <summary>Takes all but so many bytes.</summary>
+    public static void Leave(string path, long bytes) =>
+        Create(path, Math.Max(0, new DriveInfo(Path.GetDirectoryName(path)!).AvailableFreeSpace - bytes)).Dispose();
+
     private static FileStream Create(string path, long bytes)
     {
         try

@@ -21,6 +21,7 @@ internal static class FileErrors
             (ErrorCode.Conflict, " is below another quota, or has hard links in its share, so it can only be copied there"),
         [FileStatus.SharingViolation] = (ErrorCode.Conflict, " is in use; nasgate opens shows by whom"),
         [FileStatus.InputOutput] = (ErrorCode.DataLoss, " is damaged on all nodes; see nasgate verify"),
+        [FileStatus.VersionDropped] = (ErrorCode.NotFound, ": this version was dropped from the history, because space was short"),
         [FileStatus.NameTooLong] = (ErrorCode.Invalid, " has a name of more than 255 bytes"),
         [FileStatus.InvalidArgument] = (ErrorCode.Invalid, " is not valid for this operation"),
         [FileStatus.QuotaExceeded] = (ErrorCode.NoSpace, ": quota exceeded"),

@@ -45,7 +45,7 @@ internal sealed class DeletedCommand(Verbs verbs)
         {
             table.AddRow(
                 PointInTimeText.Format(one.At.ToUnixTimeSeconds()),
-                one.IsDirectory ? "" : StatusTables.Size(one.Size),
+                one.IsDirectory ? "" : one.IsDropped ? "dropped" : StatusTables.Size(one.Size),
                 TextTable.Cell(one.IsDirectory ? one.Name + "/" : one.Name));
         }
 

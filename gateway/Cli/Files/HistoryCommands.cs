@@ -14,12 +14,13 @@ namespace Gateway.Cli.Files;
 internal sealed class HistoryCommands(Verbs verbs)
 {
     private readonly Option<TimeSpan?> _keep =
-        ValueOptions.Duration("--keep", "retention, such as 12h, 4w or 1y; if omitted, the current one, or 7d");
+        ValueOptions.Duration("--keep", "retention, such as 12h, 4w or 1y; if omitted, the current one, or 30d");
 
     private readonly Argument<string> _path = new("PATH") { Description = "a directory, from the root of the volume" };
 
     public Command History() => verbs.MakeWithDefault(
-        "history", "Show how much history each volume keeps", "show", [verbs.Json], ShowAsync, On(), Off(), Exclude(), Include());
+        "history", "Show how much history each volume keeps", "show", [verbs.Json], ShowAsync, On(), Off(), Release(), Exclude(),
+        Include());
 
     private static async Task ShowAsync(Invocation run)
     {
@@ -59,6 +60,8 @@ internal sealed class HistoryCommands(Verbs verbs)
         var kept = DurationText.Format(TimeSpan.FromSeconds(history.WindowSeconds));
         console.Print(
             $"{volume.Name}: every second since {history.Since:u}, for {kept}; {StatusTables.Size(history.Bytes)} used only by history");
+        if (history.ProtectedBytes > 0) console.Print($"  {StatusTables.Size(history.ProtectedBytes)} of that is protected from a shortage");
+        foreach (var writer in history.RefusedWriters ?? []) console.Print($"  [yellow]no space[/] for {PlainText.Of(writer)}");
         if (history.IsShortened) console.Print($"  [yellow]shorter than {kept}[/], because the nodes were nearly full");
         foreach (var path in excluded) console.Print($"  excluded: {PlainText.Of(path)}");
     }
@@ -79,6 +82,18 @@ internal sealed class HistoryCommands(Verbs verbs)
         string[] removed = before > kept ? [$"removed: history between {text} and {DurationText.Format(before.Value)} ago"] : [];
         run.Report(window, [$"{run.Volume}: every second is kept for {text}. Earlier versions: ls .snapshots", .. removed]);
     }
+
+    private Command Release() =>
+        verbs.Make("release", "Let the present history give way when space is short", [verbs.Volume, verbs.Json], async run =>
+        {
+            await run.SendAsync($"POST volumes/{run.Volume}/history/release");
+            run.Report(
+                new { Done = true },
+                [
+                    $"{run.Volume}: all versions until now give way when space is short, the oldest first.",
+                    "Snapshots keep theirs. Later changes are protected for three days again.",
+                ]);
+        });
 
     private Command Exclude() =>
         verbs.Make("exclude", "Keep the new files of a directory out of the history", [_path, verbs.Volume, verbs.Json], async run =>

@@ -45,7 +45,17 @@ internal sealed class RestoreCommand(Verbs verbs)
 
         foreach (var path in difference.ServedPaths ?? [])
             yield return $"{PlainText.Of(path)} is removed or moved, and a share or export needs it.";
-        foreach (var line in SummarizePermissions(difference)) yield return line;
+        foreach (var line in SummarizeDropped(difference).Concat(SummarizePermissions(difference))) yield return line;
+    }
+
+    private static IEnumerable<string> SummarizeDropped(RestoreDifference? difference)
+    {
+        if (difference is not { Dropped: > 0, DroppedPaths: { } paths }) yield break;
+
+        yield return $"Not restored, because that version was dropped when space was short: {CountText.Format(difference.Dropped, "file")}";
+        foreach (var path in paths) yield return $"  {PlainText.Of(path)}";
+        if (difference.Dropped > paths.Count) yield return Text($"  and {difference.Dropped - paths.Count:N0} more");
+        yield return "These stay as they are. Try an earlier time, a snapshot or a backup.";
     }
 
     private static IEnumerable<string> SummarizePermissions(RestoreDifference difference)
@@ -100,9 +110,9 @@ internal sealed class RestoreCommand(Verbs verbs)
         var done = await new JobWait(run, run.Volume).AskAsync($"POST volumes/{run.Volume}/restore", restore, job =>
             job.State == JobState.Done && (resumed = job.Restore) is { } one ? new Restored(one.Files, one.At, job.Undo!.Value) : null);
         var seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
-        if (done is { Files: 0, Difference: { Skipped: > 0, Added: 0, Changed: 0, Removed: 0, Moved: 0 } none })
+        if (done is { Files: 0, Difference: { Added: 0, Changed: 0, Removed: 0, Moved: 0 } and ({ Skipped: > 0 } or { Dropped: > 0 }) })
         {
-            run.Report(done, [.. Summarize(none, "Nothing was restored")]);
+            run.Report(done, [.. Summarize(done.Difference, "Nothing was restored")]);
             return;
         }
 
@@ -115,6 +125,10 @@ internal sealed class RestoreCommand(Verbs verbs)
             var undo = JobText.UndoRestore(path, done.Undo, replaces, restore.KeepPermissions);
             lines.Add("An undo also takes back all later changes there.");
             lines.Add($"Undo: {run.FormatVolumeCommand(undo)}");
+        }
+        else
+        {
+            lines.AddRange(SummarizeDropped(done.Difference));
         }
 
         run.Report(done, lines);

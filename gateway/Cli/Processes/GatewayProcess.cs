@@ -145,6 +145,7 @@ internal sealed class GatewayProcess
             Audit = audit.Value,
             Loops = _loops,
             Allows = formats.Value.Allows,
+            TryRaiseFormatAsync = (need, stop) => formats.Value.TryRaiseAsync(Control(), need, stop),
             GroupNames = () => settings.Value.Known.Groups,
         });
         if (early.Readiness is { } readiness) _host.AddStep("readiness answers", () => readiness.Value.AnswerBy(server.Value.ServesAsync));

@@ -21,6 +21,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule Damage = new(nameof(Damage), Severity.Warning, TimeSpan.Zero);
     public static readonly AlertRule RowsDamaged = new(nameof(RowsDamaged), Severity.Warning, TimeSpan.Zero);
     public static readonly AlertRule LittleRoom = new(nameof(LittleRoom), Severity.Warning, TimeSpan.FromMinutes(5));
+    public static readonly AlertRule WriterRefused = new(nameof(WriterRefused), Severity.Warning, TimeSpan.Zero);
     public static readonly AlertRule Owed = new(nameof(Owed), Severity.Warning, TimeSpan.FromHours(1));
     public static readonly AlertRule ScrubOverdue = new(nameof(ScrubOverdue), Severity.Warning, TimeSpan.FromHours(1));
     public static readonly AlertRule DirectoryMissing = new(nameof(DirectoryMissing), Severity.Warning, TimeSpan.FromMinutes(1));
@@ -44,9 +45,9 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule[] All =
     [
         NobodyServes, MachineCopied, TwoHistories, WritesBlocked, ContentUnreadable, DiskFails, NodeAway, EtcdHasNoLeader,
-        EtcdRefusesWrites, EtcdMemberFails, Unreachable, OwnerSilent, LinkCut, Damage, RowsDamaged, LittleRoom, BackupLate, BackupFails,
-        Rehearsal, DirectoryMissing, Owed, ScrubOverdue, LittleMemory, AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated,
-        CertificateEnds, AuditNotShipped, BackgroundWorkFails, ClientNameInUse, HistoryShortened, ClockWentBack, OverQuota,
+        EtcdRefusesWrites, EtcdMemberFails, Unreachable, OwnerSilent, LinkCut, Damage, RowsDamaged, WriterRefused, LittleRoom, BackupLate,
+        BackupFails, Rehearsal, DirectoryMissing, Owed, ScrubOverdue, LittleMemory, AddressNotHeld, TicketsRefused, DomainUnreachable,
+        KeysNotRotated, CertificateEnds, AuditNotShipped, BackgroundWorkFails, ClientNameInUse, HistoryShortened, ClockWentBack, OverQuota,
     ];
 
     /// <summary>The index of an alert's rule in <see cref="All"/>.</summary>

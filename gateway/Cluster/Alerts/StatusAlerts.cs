@@ -90,7 +90,7 @@ internal sealed class StatusAlerts
                     : "Delete files or snapshots, or add a node: nasgate node add NEW --for space");
         }
 
-        if (volume.History is { IsShortened: true }) yield return Shortened(volume, volume.History);
+        foreach (var alert in FindHistoryAlerts(volume)) yield return alert;
         if (volume.ClockStep is { } step)
         {
             var span = TimeSpan.FromSeconds(step.Seconds).ToString(@"d\d\ hh\:mm\:ss", CultureInfo.InvariantCulture);
@@ -111,6 +111,17 @@ internal sealed class StatusAlerts
 
         yield return AlertRule.WritesBlocked.Raise(
             volume.Name, $"Writes to volume {volume.Name} do not reach {MachineTolerance.List(cut, "and")}", MtuAdvice);
+    }
+
+    private static IEnumerable<Alert> FindHistoryAlerts(VolumeReport volume)
+    {
+        if (volume.History is { IsShortened: true }) yield return Shortened(volume, volume.History);
+        if (volume.History?.RefusedWriters is not [_, ..] writers) yield break;
+
+        yield return AlertRule.WriterRefused.Raise(
+            volume.Name, PlainText.Of($"Volume {volume.Name} has no more space for {string.Join("; ", writers)}, to keep its history"),
+            "Check what that computer has changed. If it is ransomware, disconnect it and restore the files. If the changes are wanted, "
+            + $"add space, or give up the history of the last three days: nasgate history release --volume {volume.Name}");
     }
 
     private static Alert Shortened(VolumeReport volume, HistoryReport history) => AlertRule.HistoryShortened.Raise(

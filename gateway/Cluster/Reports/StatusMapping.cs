@@ -43,7 +43,8 @@ internal static partial class StatusMapping
 
     private static HistoryReport ToReport(HistoryStatus history) =>
         new(
-            (long)history.Window.TotalSeconds, history.Since, history.Bytes, history.IsShortened, history.Names, history.NamedBytes);
+            (long)history.Window.TotalSeconds, history.Since, history.Bytes, history.IsShortened, history.Names, history.NamedBytes,
+            history.ProtectedBytes, [.. history.RefusedWriters.Select(writer => writer.ToString())]);
 
     private static LayoutReport ToReport(LayoutStatus layout) => LayoutReport.Of(layout);
 

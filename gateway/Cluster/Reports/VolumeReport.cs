@@ -156,8 +156,11 @@ internal sealed record RowDamageReport(DateTimeOffset At, bool IsKept);
 /// <param name="IsShortened">History was shortened because space is low.</param>
 /// <param name="Snapshots">The number of snapshots.</param>
 /// <param name="SnapshotBytes">The space that only snapshots use.</param>
+/// <param name="ProtectedBytes">The part of the history that does not give way to every writer when space is short.</param>
+/// <param name="RefusedWriters">Up to five authors whose writes are refused to keep that part, the heaviest writer first.</param>
 internal sealed record HistoryReport(
-    long WindowSeconds, DateTimeOffset Since, long Bytes, bool IsShortened, int Snapshots, long SnapshotBytes);
+    long WindowSeconds, DateTimeOffset Since, long Bytes, bool IsShortened, int Snapshots, long SnapshotBytes, long ProtectedBytes = 0,
+    IReadOnlyList<string>? RefusedWriters = null);
 
 /// <summary>The progress of a change of a volume's members.</summary>
 internal sealed record ChangeReport

@@ -28,6 +28,12 @@ internal sealed class WriteBuffer(byte[] bytes, int capacity)
 
     public bool ClearsPrivileges { get; set; }
 
+    /// <summary>Of the last write.</summary>
+    public Author Author { get; set; }
+
+    /// <summary>Its writes have several authors.</summary>
+    public bool IsMixed { get; set; }
+
     /// <summary>The times that no write in it updates.</summary>
     public KeptTimes Kept { get; set; } = KeptTimes.Write | KeptTimes.Declared;
 

@@ -9,7 +9,8 @@ namespace Gateway.FileSystem.Changes;
 /// Attaches written bytes to a file, replacing the content of their ranges. The bytes are fragments of a durable slice, or inline in the
 /// rows. A write over very many extents takes several bounded runs.
 /// </summary>
-internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentList fragments) : Mutation
+internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentList fragments, Author author)
+    : AuthoredMutation(volume.Authors, author)
 {
     private const int InlineRowBytesMax = 32 << 10;
 
@@ -45,6 +46,9 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
 
     public KeptTimes Kept { get; init; }
 
+    /// <summary>Other authors have written some of the bytes.</summary>
+    public bool IsMixed { get; init; }
+
     public FileStatus Status { get; private set; }
 
     /// <summary>True when all fragments are part of the file, or the write has failed permanently.</summary>
@@ -55,7 +59,7 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
 
     public InodeChange File { get; private set; }
 
-    public override void Execute(MutationContext context)
+    protected override void ExecuteAuthored(MutationContext context)
     {
         MustReclaim = false;
         Status = FileStatus.Ok;
@@ -86,23 +90,19 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
         if (MustReclaim) return;
 
         var before = inode.Before();
-        Apply(context, ref inode);
+        Authored?.NoteWrite(id.Number, inode, IsMixed);
+        Attach(context, ref inode);
         File = new InodeChange(before, volume.View.Describe(id.Number, inode));
     }
 
-    private void Apply(MutationContext context, ref Inode inode)
+    private void Attach(MutationContext context, ref Inode inode)
     {
         inode.DataVersion++;
         var budget = ExtentRows.ExtentsPerMutationMax;
         var put = 0;
         while (_next < fragments.Count && budget > 0) put += PutNext(context, ref inode, ref budget);
 
-        if (Slice is { } slice && put > 0)
-        {
-            ExtentRows.AddReferences(context, slice, put, first: !_referenced);
-            if (IsScattered && !_referenced) Churn.Add(context, id.Number, inode, 0, Churn.Earn(slice.Length));
-            _referenced = true;
-        }
+        if (Slice is { } slice && put > 0) Refer(context, inode, slice, put);
 
         Done = _next == fragments.Count;
         if (Time == 0) inode.StampContent(context.ClockNanoseconds, Kept);
@@ -110,6 +110,16 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
         if (ClearsPrivileges) inode.Mode = Permissions.WithoutPrivileges(inode.Mode);
         InodeRows.Put(context, id.Number, inode);
         if (inode.IsStream) StreamRows.TouchFile(context, inode, Kept);
+    }
+
+    private void Refer(MutationContext context, in Inode inode, SliceRef slice, int extents)
+    {
+        ExtentRows.AddReferences(context, slice, extents, first: !_referenced);
+        if (_referenced) return;
+
+        _referenced = true;
+        if (IsScattered) Churn.Add(context, id.Number, inode, 0, Churn.Earn(slice.Length));
+        if (!IsMixed) Authored?.NoteSlice(id.Number, slice);
     }
 
     private void Stamp(ref Inode inode, long clock)

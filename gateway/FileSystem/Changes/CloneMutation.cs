@@ -1,4 +1,5 @@
 using System.Buffers;
+using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -9,7 +10,9 @@ namespace Gateway.FileSystem.Changes;
 /// continues where the last one ended, up to the limits of one mutation.
 /// </summary>
 /// <remarks>The caller holds both files, and has reserved the quota and found the space for all runs.</remarks>
-internal sealed class CloneMutation(InodeId source, long offset, InodeId target, long targetOffset, long length) : Mutation
+internal sealed class CloneMutation(
+    ChangeAuthors authors, Caller caller, InodeId source, long offset, InodeId target, long targetOffset, long length)
+    : AuthoredMutation(authors, authors.Of(caller))
 {
     /// <summary>Extents copied by one mutation. Each may have 32 KiB of inline bytes.</summary>
     private const int ExtentsMax = 512;
@@ -40,7 +43,7 @@ internal sealed class CloneMutation(InodeId source, long offset, InodeId target,
     /// <summary>True when the space of an earlier truncation of the target must be freed first.</summary>
     public bool MustReclaim { get; private set; }
 
-    public override void Execute(MutationContext context)
+    protected override void ExecuteAuthored(MutationContext context)
     {
         MustReclaim = false;
         Status = Load(context, out var to);
@@ -56,6 +59,8 @@ internal sealed class CloneMutation(InodeId source, long offset, InodeId target,
             ExclusionRows.Lift(context, target.Number);
         }
 
+        Authored?.NoteShared(source.Number);
+        Authored?.NoteShared(target.Number);
         to.DataVersion++;
         var window = Window(context, out var extents);
         window = Clear(context, ref to, window);

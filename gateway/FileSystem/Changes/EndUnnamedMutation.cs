@@ -7,7 +7,7 @@ namespace Gateway.FileSystem.Changes;
 /// Removes an inode without a name, unless it is open. <c>DetachedTrees</c> removes directories with entries,
 /// and those that a running restore may still need.
 /// </summary>
-internal sealed class EndUnnamedMutation(VolumeContext volume, InodeId id) : TreeMutation(volume, Caller.Root, null)
+internal sealed class EndUnnamedMutation(VolumeContext volume, InodeId id) : TreeMutation(volume, Caller.Root, null, finishes: true)
 {
     protected override bool Frees => true;
 

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -35,6 +36,7 @@ internal sealed class InodeRemoval(MutationContext context)
         if (!inode.IsFile || RemoveContent(number, ref inode)) ExclusionRows.Forget(context, number);
         else ExclusionRows.Detach(context, number);
         if (!inode.IsStream) NameRows.DeleteOwn(context, number);
+        Authorship.Forget(context, number);
     }
 
     /// <summary>Removes a stream and its name. The caller updates the flag of the file.</summary>

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
@@ -75,7 +76,7 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
 
     private void Replace(MutationContext context, ref Inode inode, RelocatedRun run, int first, int count)
     {
-        var (since, isExcluded) = (ExtentRows.InlineSince(context, id.Number), ExclusionRows.Covers(context, id.Number));
+        var (since, fate) = (ExtentRows.InlineSince(context, id.Number), ContentFate.Of(context, id.Number));
         var start = run.Extents[first].Start;
         var end = run.Extents[first + count - 1].End;
         for (var i = first; i < first + count; i++)
@@ -84,7 +85,7 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
             var extent = run.Extents[i];
             if (extent.IsInline && extent.Length > ExtentRows.InlineKeptBytes)
                 ExtentRows.KeepOldValue(context, id.Number, extent, slice, run.SliceOffset + (int)(extent.Start - run.Start), since);
-            _cutBytes += ExtentRows.Remove(context, id.Number, ref inode, extent, isExcluded);
+            _cutBytes += ExtentRows.Remove(context, id.Number, ref inode, extent, fate);
         }
 
         var moved = new Extent

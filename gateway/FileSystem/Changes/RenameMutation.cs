@@ -190,7 +190,7 @@ internal sealed class RenameMutation(
         InodeRows.Unlink(context, to.Number, ref _to, _targetName.Span, _targetLink);
         if (_target.IsDirectory) _to.Links--;
         if (_targetLink.Inode == _link.Inode) _moved.Links--;
-        else DropLink(context, _targetLink.Inode, ref _target, to.Number, toName, isReplaced: true);
+        else DropLink(context, _targetLink.Inode, ref _target, to.Number, toName, isReplaced: true, successor: _link.Inode);
     }
 
     private void NotifyRenamed()

@@ -9,7 +9,9 @@ namespace Gateway.FileSystem.Changes;
 /// <summary>
 /// A change of names or attributes. With a <see cref="RecordedReply"/> it takes effect only once.
 /// </summary>
-internal abstract class TreeMutation(VolumeContext volume, Caller caller, RecordedReply? reply) : Mutation
+/// <param name="finishes">It only finishes an earlier change, whose author stays the last one.</param>
+internal abstract class TreeMutation(VolumeContext volume, Caller caller, RecordedReply? reply, bool finishes = false)
+    : AuthoredMutation(volume.Authors, finishes ? default : volume.Authors.Of(caller))
 {
     private List<ulong>? _destroyed;
     private List<InodeId>? _keptOpen;
@@ -69,7 +71,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     /// <summary>False when another mutation completes the request and records the reply.</summary>
     protected virtual bool Records => true;
 
-    public sealed override void Execute(MutationContext context)
+    protected sealed override void ExecuteAuthored(MutationContext context)
     {
         if (reply is not (null or ISelfRecording) && volume.Replies.TryReplay(context, reply, out var answer))
         {
@@ -153,8 +155,10 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     /// </summary>
     /// <param name="directory">With <paramref name="name"/>, the link.</param>
     /// <param name="isReplaced">Another inode gets the name.</param>
+    /// <param name="successor">That inode, if a client has renamed it; otherwise 0.</param>
     protected void DropLink(
-        MutationContext context, ulong number, ref Inode inode, ulong directory, ReadOnlySpan<byte> name, bool isReplaced)
+        MutationContext context, ulong number, ref Inode inode, ulong directory, ReadOnlySpan<byte> name, bool isReplaced,
+        ulong successor = 0)
     {
         var id = new InodeId(number, inode.Generation);
         if (isReplaced || !caller.IsTrusted) Unlinked = id;
@@ -168,6 +172,8 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         }
 
         SaveTombstone(context, number, inode, directory, name, isReplaced);
+        if (isReplaced || caller.Origin is null) Authored?.NoteReplaced(number, successor);
+        else Authored?.NoteDeleted(number, inode);
         if (!TryBeginRemoval(id))
         {
             inode.Touch(context.ClockNanoseconds);

@@ -1,5 +1,6 @@
 using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Audit;
+using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Quotas;
@@ -58,6 +59,8 @@ internal sealed class VolumeContext(
     public required QuotaGuard Quotas { get; init; }
 
     public required TreeAudit Audit { get; init; }
+
+    public required ChangeAuthors Authors { get; init; }
 
     /// <summary>True while a file outlives its last name: it is open, or the source of a clone that is being made.</summary>
     public bool IsInUse(InodeId file) => opens.IsOpen(file) || ContentLocks.IsFrozen(file.Number);

@@ -1,10 +1,12 @@
+using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>Makes a range of a file a hole. Each run continues where the last one ended, up to the limit of one mutation.</summary>
-internal sealed class ZeroMutation(InodeId id, long start, long end) : Mutation
+internal sealed class ZeroMutation(ChangeAuthors authors, Caller caller, InodeId id, long start, long end)
+    : AuthoredMutation(authors, authors.Of(caller))
 {
     private long _next = start;
 
@@ -19,7 +21,7 @@ internal sealed class ZeroMutation(InodeId id, long start, long end) : Mutation
 
     public bool Done { get; private set; }
 
-    public override void Execute(MutationContext context)
+    protected override void ExecuteAuthored(MutationContext context)
     {
         Status = FileStatus.Stale;
         Done = true;

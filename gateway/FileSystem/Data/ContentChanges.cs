@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -7,7 +8,7 @@ namespace Gateway.FileSystem.Data;
 /// <summary>
 /// Runs changes of file content to completion. A mutation is bounded, so a change of a very fragmented file takes several. Thread-safe.
 /// </summary>
-internal sealed class ContentChanges(IVolumeStore store, Settler settler)
+internal sealed class ContentChanges(IVolumeStore store, ChangeAuthors authors, Settler settler)
 {
     private const int ReclaimsPerRoundMax = 64;
 
@@ -70,7 +71,7 @@ internal sealed class ContentChanges(IVolumeStore store, Settler settler)
     {
         for (; ; )
         {
-            var step = new ReclaimMutation(number);
+            var step = new ReclaimMutation(authors, number);
             var outcome = await store.ExecuteAsync(step);
             if (outcome != StoreOutcome.Ok || step.Done) return StoreStatus.Of(outcome);
         }
@@ -90,7 +91,7 @@ internal sealed class ContentChanges(IVolumeStore store, Settler settler)
     {
         for (var step = 0; step < HurriedStepsMax && FindReclaims(1) is [var number]; step++)
         {
-            if (await store.ExecuteAsync(new ReclaimMutation(number), cancellation) != StoreOutcome.Ok) return;
+            if (await store.ExecuteAsync(new ReclaimMutation(authors, number), cancellation) != StoreOutcome.Ok) return;
         }
     }
 

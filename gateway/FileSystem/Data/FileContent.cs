@@ -14,7 +14,7 @@ internal sealed class FileContent
         AccessTimes = new AccessTimes(store, clock, options.AccessTimeDelay, options.NotesAccessTimes);
         Settler = new Settler(store, options, clock, Dirty);
         Cleaner = new Cleaner(store, Settler, options, clock);
-        Changes = new ContentChanges(store, Settler);
+        Changes = new ContentChanges(store, volume.Authors, Settler);
         WriteBack = new WriteBack(store, options, clock, logger, Dirty, volume, Changes, Settler);
         Unflushed = new UnflushedWrites(store, Dirty, clock, logger);
         Reader = new FileReader(store, volume, WriteBack, AccessTimes);

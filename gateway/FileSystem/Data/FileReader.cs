@@ -103,6 +103,7 @@ public sealed class FileReader
             {
                 destination = destination[..(int)Math.Min(destination.Length, inode.Size - offset)];
                 bytes = plan.Resolve(rows, id.Number, offset, destination);
+                _volume.Authors.NoteRead(rows, id.Number, inode, caller);
                 _ahead.Note(rows, id.Number, offset, bytes, inode.Size);
             }
         }

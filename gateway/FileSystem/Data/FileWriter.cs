@@ -122,9 +122,10 @@ public sealed class FileWriter
         if (reservation.IsRefused) return Refused(FileStatus.QuotaExceeded);
 
         var clears = !caller.IsRoot && Permissions.WithoutPrivileges(inode.Mode) != inode.Mode;
+        var terms = new WriteTerms(_volume.Authors.Of(caller), clears, caller.KeptTimes);
 
         // Refuse the write now: at the commit, the client no longer knows which program wrote it.
-        var space = await _content.WriteBack.FindSpaceAsync(bytes.Length, cancellation);
+        var space = await _content.WriteBack.AdmitAsync(terms.Author, bytes.Length, cancellation);
         if (space != StoreOutcome.Ok) return Refused(StoreStatus.Of(space));
 
         using var writing = await _volume.ContentLocks.EnterAsync(id.Number, ContentUse.Write, cancellation);
@@ -138,14 +139,13 @@ public sealed class FileWriter
 
         if (mustBuffer)
         {
-            status = await BufferAsync(id, offset, bytes, isUnstable, inode.ChangeTime, clears, caller.KeptTimes, cancellation);
+            status = await BufferAsync(id, offset, bytes, isUnstable, inode.ChangeTime, terms, cancellation);
             var reached = isUnstable ? WriteStability.Unstable : WriteStability.FileSync;
             return Written(id, caller, status, bytes.Length, reached, verifier, _volume.View.Since(before, id));
         }
 
         var placed = await _placement.PlaceAsync(
-            id, offset, bytes, source, _placement.IsInline(bytes.Length, inode), epoch, clears, caller.KeptTimes,
-            cancellation);
+            id, offset, bytes, source, _placement.IsInline(bytes.Length, inode), epoch, terms, cancellation);
         if (placed.Mutation is not { } attach)
             return Refused(placed.Status);
 
@@ -159,11 +159,10 @@ public sealed class FileWriter
     }
 
     private async ValueTask<FileStatus> BufferAsync(
-        InodeId inode, long offset, ReadOnlySequence<byte> bytes, bool isUnstable, long changeTime, bool clearsPrivileges,
-        KeptTimes kept, CancellationToken cancellation)
+        InodeId inode, long offset, ReadOnlySequence<byte> bytes, bool isUnstable, long changeTime, WriteTerms terms,
+        CancellationToken cancellation)
     {
-        var status = await _content.WriteBack.AppendAsync(
-            inode, offset, bytes, isUnstable, changeTime, clearsPrivileges, kept, cancellation);
+        var status = await _content.WriteBack.AppendAsync(inode, offset, bytes, isUnstable, changeTime, terms, cancellation);
         return status == FileStatus.Ok && !isUnstable ? await _content.WriteBack.FlushAsync(inode.Number) : status;
     }
 

@@ -234,7 +234,7 @@ internal sealed partial class WriteBack
             return FileStatus.Stale;
         }
 
-        var attach = new AttachMutation(volume, file.Inode, buffer.Fragments)
+        var attach = new AttachMutation(volume, file.Inode, buffer.Fragments, buffer.Author)
         {
             Slice = slice,
             Inline = buffer.Written,
@@ -243,6 +243,7 @@ internal sealed partial class WriteBack
             WriteTime = buffer.WriteTime,
             ClearsPrivileges = buffer.ClearsPrivileges,
             Kept = buffer.Kept,
+            IsMixed = buffer.IsMixed,
         };
         return await content.AttachAsync(attach);
     }

@@ -29,21 +29,21 @@ internal sealed partial class WriteBack(
     public long BufferedBytes => _budget.Used;
 
     /// <summary>Checks that a write fits on the nodes, beside all that is buffered.</summary>
-    public async ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation)
+    public async ValueTask<StoreOutcome> AdmitAsync(Author author, long bytes, CancellationToken cancellation)
     {
-        var outcome = await store.FindSpaceAsync(bytes + BufferedBytes, cancellation);
-        if (outcome != StoreOutcome.NoSpace || store.ShownSpace.AvailableBytes < bytes) return outcome;
+        var outcome = await store.AdmitWriteAsync(author, bytes, BufferedBytes, cancellation);
+        if (outcome != StoreOutcome.NoSpace || store.SpaceShownTo(author).AvailableBytes < bytes) return outcome;
 
         // That was too much: buffers count with their whole capacity, and twice once their slices are on the nodes.
-        return await FlushAllAsync() == FileStatus.Ok ? await store.FindSpaceAsync(bytes + BufferedBytes, cancellation) : outcome;
+        return await FlushAllAsync() == FileStatus.Ok ? await store.AdmitWriteAsync(author, bytes, BufferedBytes, cancellation) : outcome;
     }
 
     /// <summary>
     /// Accepts all bytes of a write, or none. They become durable with <see cref="FlushAsync(ulong)"/>, or later in the background.
     /// </summary>
     public async ValueTask<FileStatus> AppendAsync(
-        InodeId inode, long offset, ReadOnlySequence<byte> data, bool isUnstable, long changeTime, bool clearsPrivileges,
-        KeptTimes kept, CancellationToken cancellation)
+        InodeId inode, long offset, ReadOnlySequence<byte> data, bool isUnstable, long changeTime, WriteTerms terms,
+        CancellationToken cancellation)
     {
         DirtyFile file;
         WriteBuffer? spare = null;
@@ -57,7 +57,7 @@ internal sealed partial class WriteBack(
                 {
                     if (file.IsDead) continue;
                     if (file.Exclusive is { } exclusive) wait = exclusive.Task;
-                    else if (TryAppend(file, offset, data, isUnstable, changeTime, clearsPrivileges, kept, ref spare)) break;
+                    else if (TryAppend(file, offset, data, isUnstable, changeTime, terms, ref spare)) break;
                 }
 
                 if (wait is not null)
@@ -94,8 +94,8 @@ internal sealed partial class WriteBack(
     }
 
     private bool TryAppend(
-        DirtyFile file, long offset, in ReadOnlySequence<byte> data, bool isUnstable, long changeTime, bool clearsPrivileges,
-        KeptTimes kept, ref WriteBuffer? spare)
+        DirtyFile file, long offset, in ReadOnlySequence<byte> data, bool isUnstable, long changeTime, in WriteTerms terms,
+        ref WriteBuffer? spare)
     {
         if (file.Epoch != store.Epoch)
         {
@@ -123,11 +123,13 @@ internal sealed partial class WriteBack(
             file.LastCapacity = open.Capacity;
         }
 
+        open.IsMixed |= open.Filled > 0 && open.Author.Id != terms.Author.Id;
+        open.Author = terms.Author;
         open.Append(offset, data);
         open.HasUnstable |= isUnstable;
-        open.ClearsPrivileges |= clearsPrivileges;
-        open.Kept &= kept;
-        file.Note(offset + length, Timestamp.NanosecondsNow(clock), changeTime, kept);
+        open.ClearsPrivileges |= terms.ClearsPrivileges;
+        open.Kept &= terms.Kept;
+        file.Note(offset + length, Timestamp.NanosecondsNow(clock), changeTime, terms.Kept);
         (open.Time, open.WriteTime) = (file.Time, file.WriteTime);
         file.TouchedAt = clock.GetTimestamp();
         if (open.Filled == open.Capacity || open.Fragments.IsFull) open.Seal();

@@ -22,7 +22,7 @@ internal sealed class WritePlacement(IVolumeStore store, VolumeContext volume, F
     /// <summary>Stores the bytes. Returns the mutation that makes them part of the file; null when they could not be stored.</summary>
     public async ValueTask<(FileStatus Status, AttachMutation? Mutation)> PlaceAsync(
         InodeId inode, long offset, ReadOnlySequence<byte> bytes, IPayloadSource? source, bool inline, ulong epoch,
-        bool clearsPrivileges, KeptTimes kept, CancellationToken cancellation)
+        WriteTerms terms, CancellationToken cancellation)
     {
         var fragments = new FragmentList();
         fragments.Add(new Fragment(offset, (int)bytes.Length, 0));
@@ -34,13 +34,13 @@ internal sealed class WritePlacement(IVolumeStore store, VolumeContext volume, F
             slice = written.Slice;
         }
 
-        var attach = new AttachMutation(volume, inode, fragments)
+        var attach = new AttachMutation(volume, inode, fragments, terms.Author)
         {
             Slice = slice,
             Inline = inline ? Contiguous(bytes) : default,
             Epoch = epoch,
-            ClearsPrivileges = clearsPrivileges,
-            Kept = kept,
+            ClearsPrivileges = terms.ClearsPrivileges,
+            Kept = terms.Kept,
         };
         return (FileStatus.Ok, attach);
     }

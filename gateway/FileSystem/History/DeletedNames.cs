@@ -1,6 +1,8 @@
 using Gateway.FileSystem.Tables;
+using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
+using Gateway.Replication.Store.History;
 
 namespace Gateway.FileSystem.History;
 
@@ -35,11 +37,20 @@ internal sealed class DeletedNames(IVolumeStore store)
                 var last = link.Type == InodeType.Directory ? FindEmptied(past, link.Inode, gone.Gone, ref directories) : gone.Gone;
                 if (!Moment.TryFindFirst(present, moment => moment.Number >= last, out var end)) continue;
                 var name = gone.Key.AsMemory(RowKeys.OneNumberBytes);
-                found.Add(new DeletedName(name, link.Type, SizeBefore(past, gone.Gone, link.Inode), end.Second));
+                var isDropped = link.Type == InodeType.File && WasDropped(present, link.Inode, gone.Gone - 1, history);
+                found.Add(new DeletedName(name, link.Type, SizeBefore(past, gone.Gone, link.Inode), end.Second, isDropped));
             }
         }
 
         return (FileStatus.Ok, found);
+    }
+
+    private bool WasDropped(IRowReader present, ulong file, uint moment, HistoryRow history)
+    {
+        if (!DroppedSlices.Exist(present)) return false;
+
+        store.OpenHistory(new Moment(0, moment, 0, history.FloorRun), out var past);
+        using (past) return past is not null && DroppedVersions.Contains(present, past, file);
     }
 
     /// <summary>The moment in which a deleted directory began to be emptied. The moment before shows its full content.</summary>
@@ -62,4 +73,5 @@ internal sealed class DeletedNames(IVolumeStore store)
 
 /// <summary>The name of a deleted file or directory.</summary>
 /// <param name="Second">When it was deleted, or when the directory began to be emptied. History shows it intact at this time.</param>
-public sealed record DeletedName(ReadOnlyMemory<byte> Name, InodeType Type, long Size, long Second);
+/// <param name="IsDropped">The history has given up the content of its last version.</param>
+public sealed record DeletedName(ReadOnlyMemory<byte> Name, InodeType Type, long Size, long Second, bool IsDropped = false);

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
@@ -141,6 +142,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock, int
             {
                 // The name may have been removed again since.
                 if (context.TryGet(row.Key, out var value) && Read(row.Key, value).Gone == row.Gone) context.Delete(row.Key);
+                if (row.Key[0] == RowKeys.TombstonePrefix) Authorship.Forget(context, row.Inode);
             }
         }
     }

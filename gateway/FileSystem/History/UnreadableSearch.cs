@@ -3,6 +3,7 @@ using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Store.History;
 
 namespace Gateway.FileSystem.History;
 
@@ -81,7 +82,8 @@ internal sealed class UnreadableSearch(IVolumeStore store, IReadOnlySet<SliceId>
             if (CanRead(rows, extent)) return;
 
             ConfirmInSnapshots(inode, extent.End, from, before);
-            if (before <= history.Floor || WindowView.WasExcluded(oldest, inode, before - 1)) return;
+            if (before <= history.Floor || DroppedSlices.Contains(rows, extent.Slice.Id)) return;
+            if (WindowView.WasExcluded(oldest, inode, before - 1)) return;
 
             // Extents outlast the removal of a large file. So its last moment may not have the file.
             ConfirmAt(Window, new Moment(0, Math.Max(from, history.Floor), 0, history.FloorRun), inode, extent.End);
@@ -142,6 +144,7 @@ internal sealed class UnreadableSearch(IVolumeStore store, IReadOnlySet<SliceId>
     {
         if (!ExtentRows.TryGet(rows, number, end, out var extent) || CanRead(rows, extent)) return;
         if (!InodeRows.TryGet(rows, number, out var inode) || extent.Start >= inode.Size) return;
+        if (reader == Window && DroppedSlices.Contains(rows, extent.Slice.Id)) return;
 
         _named.Add((reader, number));
         _affected.Add(reader);

@@ -176,7 +176,7 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
 
     /// <summary>MS-SMB2 3.3.5.9.3. Checked before anything changes, because the open would fail.</summary>
     private ValueTask<bool> HasSpaceAsync(long freed, CancellationToken cancellation) =>
-        table.Store.HasSpaceAsync(request.AllocationBytes - freed, cancellation);
+        table.Tree.Ranges.HasSpaceAsync(request.AllocationBytes - freed, request.Token.Caller, cancellation);
 
     private Place PlaceOf(WalkResult walk) =>
         walk.Names.Count == 0

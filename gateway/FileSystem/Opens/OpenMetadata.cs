@@ -72,7 +72,7 @@ public readonly struct OpenMetadata(Open open)
     {
         var (status, before) = await open.Tree.Attributes.GetAsync(open.Inode, cancellation);
         if (status != FileStatus.Ok || size <= before.Size || (before.Dos & DosAttributes.Sparse) != 0) return status;
-        return await open.Tree.Ranges.HasSpaceAsync(size - before.Size, cancellation) ? FileStatus.Ok : FileStatus.NoSpace;
+        return await open.Tree.Ranges.HasSpaceAsync(size - before.Size, open.Caller, cancellation) ? FileStatus.Ok : FileStatus.NoSpace;
     }
 
     /// <summary>A buffered write to a stream updates the time of its file when it becomes durable, which would undo a later one.</summary>

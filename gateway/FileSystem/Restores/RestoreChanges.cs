@@ -23,6 +23,12 @@ internal sealed class RestoreChanges
     /// <summary>Names that are not restored or removed, because of files without history.</summary>
     public long Skipped { get; set; }
 
+    /// <summary>Files that are not restored, because the history has dropped that version.</summary>
+    public long Dropped { get; private set; }
+
+    /// <summary>The first of these.</summary>
+    public List<string> DroppedPaths { get; } = [];
+
     /// <summary>The first changes of each kind.</summary>
     public List<(RestoreChange Kind, string Path)> Paths { get; } = [];
 
@@ -52,6 +58,11 @@ internal sealed class RestoreChanges
     public void Add(RestoreChange kind, RestorePlace place)
     {
         if (_counts[(int)kind]++ < PathsMax) Paths.Add((kind, place.Path));
+    }
+
+    public void AddDropped(RestorePlace place)
+    {
+        if (Dropped++ < PathsMax) DroppedPaths.Add(place.Path);
     }
 
     public void TakeBack(RestoreChange kind, RestorePlace place)

@@ -30,7 +30,7 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
             switch (step)
             {
                 case Make make: RestoredRows.Make(context, make); break;
-                case Fill fill: RestoredRows.Fill(context, fill); break;
+                case Fill fill: Run(context, fill); break;
                 case Link link: Run(context, link); break;
                 case Unlink unlink: Run(context, unlink); break;
                 case Reset reset: Run(context, reset); break;
@@ -56,6 +56,13 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         InodeRows.TryGet(context, number, out var inode)
             ? inode
             : throw new InvalidDataException("A directory entry refers to a missing inode.");
+
+    private void Run(MutationContext context, Fill step)
+    {
+        Authored?.NoteShared(step.Source);
+        Authored?.NoteShared(step.Inode.Number);
+        RestoredRows.Fill(context, step);
+    }
 
     private void Run(MutationContext context, Link step)
     {

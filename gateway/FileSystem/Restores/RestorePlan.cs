@@ -15,6 +15,9 @@ internal sealed class RestorePlan
     private readonly PresentPermissions? _kept;
     private long _steps;
 
+    /// <summary>Files that stay under a later name, because their earlier version was dropped.</summary>
+    private long _spared;
+
     public RestorePlan(RestoreScope scope, SidMap sids)
     {
         var keeps = scope.Job.KeepsPermissions;
@@ -29,6 +32,9 @@ internal sealed class RestorePlan
     public FileStatus Outcome => Changes.Refused is not null ? FileStatus.AccessDenied
         : Growth is { FitsQuotas: false } ? FileStatus.QuotaExceeded
         : FileStatus.Ok;
+
+    /// <summary>Grows with each name that must stay, and keeps its directories from being removed.</summary>
+    private long Staying => Changes.Skipped + _spared;
 
     private RestoreRights? Rights => _scope.Job.Rights;
 
@@ -70,11 +76,7 @@ internal sealed class RestorePlan
     {
         Changes.Visited++;
         var past = _scope.ReadHistory(source);
-        if (_scope.Exclusions.Lacks(source, past) || present is not null && Blocks(present, source, past))
-        {
-            Changes.Skipped++;
-            yield break;
-        }
+        if (TryLeave(place, source, past, present)) yield break;
 
         past = _kept?.Apply(place, source, past, present) ?? past;
         if (Rights?.AllowsEntry(_scope, place, source, past, present) == false) yield return new Refuse(place);
@@ -85,11 +87,20 @@ internal sealed class RestorePlan
             yield break;
         }
 
-        var skipped = Changes.Skipped;
+        var staying = Staying;
         if (present is { IsDirectory: true }) yield return new Descend(Remove(place, present));
-        if (Changes.Skipped != skipped) yield break;
+        if (Staying != staying) yield break;
 
         yield return new Descend(_files.Restore(place, source, past, present is { IsDirectory: true } ? null : present));
+    }
+
+    // True if the name is left as it is.
+    private bool TryLeave(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
+    {
+        if (_scope.Exclusions.Lacks(source, past) || present is not null && Blocks(present, source, past)) Changes.Skipped++;
+        else if (past.Inode.IsFile && _scope.WasDropped(source)) Changes.AddDropped(place);
+        else return false;
+        return true;
     }
 
     // True if an inode that must stay would have to give up its name.
@@ -121,9 +132,9 @@ internal sealed class RestorePlan
             yield break;
         }
 
-        var skipped = Changes.Skipped;
+        var (skipped, staying) = (Changes.Skipped, Staying);
         if (present is not null) yield return new Descend(Remove(place, present));
-        if (Changes.Skipped != skipped)
+        if (Staying != staying && present is { IsDirectory: true })
         {
             // It stays for a file in it, which the update counts again.
             Changes.Skipped = skipped;
@@ -209,25 +220,29 @@ internal sealed class RestorePlan
         }
     }
 
+    // A file that was renamed since would otherwise be gone under both names.
+    private bool TrySpare(PresentInode present)
+    {
+        if (_scope.Exclusions.Pins(present)) Changes.Skipped++;
+        else if (!present.IsDirectory && _scope.WasDropped(present.Number)) _spared++;
+        else return false;
+        return true;
+    }
+
     private IEnumerable<RestoreStep> Remove(RestorePlace place, PresentInode present)
     {
-        if (_scope.Exclusions.Pins(present))
-        {
-            Changes.Skipped++;
-            yield break;
-        }
-
+        if (TrySpare(present)) yield break;
         if (Rights?.AllowsRemoval(place, present) == false) yield return new Refuse(place);
 
         var parks = present.IsDirectory && _scope.Top.Number != 0 && _scope.IsWanted(present.Number);
         if (!parks) Changes.Add(RestoreChange.Removed, place);
-        var (directory, skipped) = (new RestoredInode(present.Number), Changes.Skipped);
+        var (directory, staying) = (new RestoredInode(present.Number), Staying);
         foreach (var (name, link) in present.IsDirectory && !parks ? _scope.ListPresent(present.Number) : [])
         {
             if (_scope.Find(link.Inode) is { } below) yield return new Descend(Remove(new RestorePlace(place, directory, name), below));
         }
 
-        if (Changes.Skipped != skipped)
+        if (Staying != staying)
         {
             Changes.TakeBack(RestoreChange.Removed, place);
             yield break;

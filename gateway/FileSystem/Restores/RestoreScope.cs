@@ -43,6 +43,13 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
 
     public bool WasThere(ulong number) => InodeRows.TryGet(past, number, out _);
 
+    /// <inheritdoc cref="DroppedVersions"/>
+    public bool WasDropped(ulong file)
+    {
+        using var rows = store.OpenSnapshot();
+        return DroppedVersions.Contains(rows, past, file);
+    }
+
     public PresentInode? Find(ulong number)
     {
         using var rows = store.OpenSnapshot();

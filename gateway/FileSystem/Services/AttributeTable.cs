@@ -69,8 +69,8 @@ public sealed class AttributeTable
         return result;
     }
 
-    /// <summary>The space of the volume, the number of its inodes, and an estimate of how many more fit.</summary>
-    public async ValueTask<StatisticsResult> GetStatisticsAsync(InodeId id, CancellationToken cancellation = default)
+    /// <summary>The space of the volume for a caller, the number of its inodes, and an estimate of how many more fit.</summary>
+    public async ValueTask<StatisticsResult> GetStatisticsAsync(InodeId id, Caller caller, CancellationToken cancellation = default)
     {
         await _content.Changes.HurryReclaimsAsync(cancellation);
         StatisticsResult result;
@@ -78,7 +78,7 @@ public sealed class AttributeTable
         {
             if (InodeRows.TryGet(rows, id, out var inode))
             {
-                var space = _store.ShownSpace;
+                var space = _store.SpaceShownTo(_mutations.Volume.Authors.Of(caller));
                 var inodes = InodeRows.GetCounters(rows).Inodes;
                 var free = Math.Max(0, space.AvailableBytes / BytesPerInodeMin);
                 result = new StatisticsResult(

@@ -32,7 +32,11 @@ public sealed class FileRanges
         var status = _content.Writer.Check(inode, start, 0, caller, access, out _, out _);
         if (status != FileStatus.Ok || start == end) return status;
 
-        var zero = new ZeroMutation(inode, start, end) { Kept = caller.KeptTimes, ClearsPrivileges = !caller.IsRoot };
+        var zero = new ZeroMutation(Volume.Authors, caller, inode, start, end)
+        {
+            Kept = caller.KeptTimes,
+            ClearsPrivileges = !caller.IsRoot,
+        };
         return await ChangeAsync(inode, null, caller, () => _content.Changes.ZeroAsync(zero), cancellation);
     }
 
@@ -84,7 +88,8 @@ public sealed class FileRanges
     }
 
     /// <inheritdoc cref="IVolumeStore.HasSpaceAsync"/>
-    public ValueTask<bool> HasSpaceAsync(long bytes, CancellationToken cancellation = default) => _store.HasSpaceAsync(bytes, cancellation);
+    public ValueTask<bool> HasSpaceAsync(long bytes, in Caller caller, CancellationToken cancellation = default) =>
+        _store.HasSpaceAsync(bytes, Volume.Authors.Of(caller), cancellation);
 
     /// <summary>
     /// Sets the allocation size (MS-FSA 2.1.5.14.1). Less than the size truncates the file. More is not reserved, but the status is NoSpace
@@ -98,7 +103,7 @@ public sealed class FileRanges
         if (status != FileStatus.Ok) return status;
         if (bytes >= inode.Size)
         {
-            if (!await HasSpaceAsync(bytes - inode.Used, cancellation)) return FileStatus.NoSpace;
+            if (!await HasSpaceAsync(bytes - inode.Used, caller, cancellation)) return FileStatus.NoSpace;
 
             using var reservation = Volume.Quotas.Reserve(id.Number, inode, bytes);
             return reservation.IsRefused ? FileStatus.QuotaExceeded : FileStatus.Ok;
@@ -117,7 +122,7 @@ public sealed class FileRanges
     {
         var status = _content.Writer.Check(id, 0, 0, caller, access, out var inode, out _);
         if (status != FileStatus.Ok) return status;
-        if (!await HasSpaceAsync(end - start - Math.Min(inode.Used, Math.Max(0, inode.Size - start)), cancellation))
+        if (!await HasSpaceAsync(end - start - Math.Min(inode.Used, Math.Max(0, inode.Size - start)), caller, cancellation))
             return FileStatus.NoSpace;
         var changes = new AttributeChanges { Size = end, OnlyGrows = true };
         status = (await _attributes.SetAsync(id, changes, null, caller, null, access, cancellation)).Status;
@@ -170,7 +175,7 @@ public sealed class FileRanges
         using var reservation = Volume.Quotas.Reserve(target.Number, to, targetOffset + bytes);
         if (reservation.IsRefused) return FileStatus.QuotaExceeded;
 
-        var clone = new CloneMutation(source, offset, target, targetOffset, bytes)
+        var clone = new CloneMutation(Volume.Authors, caller, source, offset, target, targetOffset, bytes)
         {
             Kept = caller.KeptTimes,
             ClearsPrivileges = !caller.IsRoot,

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Gateway.FileSystem.Authors;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
@@ -79,8 +80,8 @@ internal static class ExtentRows
 
         scratch.Clear();
         Collect(rows, number, from, to, budget + 1, scratch);
-        var isExcluded = scratch.Count > 0 && ExclusionRows.Covers(rows, number);
-        var (done, cutBytes) = (0, 0L);
+        var fate = scratch.Count > 0 ? ContentFate.Of(rows, number) : default;
+        var (done, cutBytes, usedBefore) = (0, 0L, inode.Used);
         for (; done < scratch.Count && budget > 0; done++)
         {
             var extent = scratch[done];
@@ -88,9 +89,10 @@ internal static class ExtentRows
 
             // What remains of an inline extent is journaled again, so it costs by its size.
             budget -= extent.IsInline && !isWhole ? 1 + (extent.Length >> 10) : 1;
-            cutBytes += isWhole ? Remove(rows, number, ref inode, extent, isExcluded) : Carve(rows, number, ref inode, extent, from, to);
+            cutBytes += isWhole ? Remove(rows, number, ref inode, extent, fate) : Carve(rows, number, ref inode, extent, from, to);
         }
 
+        fate.Burst?.NoteRemoved(usedBefore - inode.Used);
         if (done > 0) NoteCut(rows, number, inode, cutBytes, clearsAll: from == 0 && to == long.MaxValue);
         return done < scratch.Count ? Math.Max(from, scratch[done].Start) : to;
     }
@@ -125,12 +127,12 @@ internal static class ExtentRows
     }
 
     /// <summary>Drops one reference to the slice; the last one discards it. True if the slice stays.</summary>
-    private static bool Release(MutationContext rows, SliceRef slice, bool isExcluded)
+    private static bool Release(MutationContext rows, SliceRef slice, in ContentFate fate)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         var sharedKey = RowKeys.SharedSlice(key, slice.Id);
         var held = CountOf(rows, sharedKey);
-        if (held == 1) rows.Discard(slice, isInWindow: !isExcluded);
+        if (held == 1) rows.Discard(slice, fate.Release(slice.Id));
         else if (held == 2) rows.Delete(sharedKey);
         else PutCount(rows, sharedKey, held - 1);
         return held > 1;
@@ -159,13 +161,12 @@ internal static class ExtentRows
     }
 
     /// <summary>Removes a whole extent. Returns its length if its slice stays, and otherwise 0.</summary>
-    /// <param name="isExcluded">From <see cref="ExclusionRows.Covers"/>.</param>
-    public static int Remove(MutationContext rows, ulong number, ref Inode inode, in Extent extent, bool isExcluded)
+    public static int Remove(MutationContext rows, ulong number, ref Inode inode, in Extent extent, in ContentFate fate)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         rows.Delete(RowKeys.Extent(key, number, extent.End));
         inode.Used -= extent.Length;
-        if (!extent.IsInline) return Release(rows, extent.Slice, isExcluded) ? extent.Length : 0;
+        if (!extent.IsInline) return Release(rows, extent.Slice, fate) ? extent.Length : 0;
 
         TakeInline(rows, number, ref inode, extent.Length);
         return 0;

@@ -34,6 +34,8 @@ internal static class RowKeys
     public const byte ConnectionPrefix = (byte)'T';
     public const byte AccountPrefix = (byte)'W';
     public const byte CountPrefix = (byte)'Y';
+    public const byte AuthorshipPrefix = (byte)'a';
+    public const byte AuthorPrefix = (byte)'b';
     public const byte ClaimPrefix = (byte)'c';
     public const byte ClaimCopyPrefix = (byte)'j';
     public const byte JobPrefix = (byte)'k';
@@ -55,7 +57,7 @@ internal static class RowKeys
     public static ReadOnlySpan<byte> KindsWithHistory =>
     [
         InodePrefix, NamePrefix, EntryPrefix, ExtentPrefix, TargetPrefix, FoldedPrefix, ExtendedAttributesPrefix, StreamPrefix,
-        DescriptorPrefix, OwnNamePrefix, ExclusionPrefix,
+        DescriptorPrefix, OwnNamePrefix, ExclusionPrefix, AuthorshipPrefix,
     ];
 
     public const int OneNumberBytes = 1 + 8;
@@ -72,6 +74,9 @@ internal static class RowKeys
 
     /// <summary>Next inode number and number of inodes.</summary>
     public static ReadOnlySpan<byte> Counters => "#"u8;
+
+    /// <summary>The number of authors that have a name.</summary>
+    public static ReadOnlySpan<byte> Authors => "#authors"u8;
 
     /// <summary>The next block of ids of persistent opens.</summary>
     public static ReadOnlySpan<byte> OpenBlock => "#open"u8;

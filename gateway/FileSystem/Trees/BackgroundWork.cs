@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.Data;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Jobs;
@@ -32,6 +33,7 @@ internal sealed class BackgroundWork : IAsyncDisposable
             options.BackgroundPeriod,
             [
                 (add("write buffered data"), WriteOutAsync),
+                (add("record authors and their reads"), RecordAsync),
                 (add("free removed files"), ReclaimAsync),
                 (add("move small writes into slices"), SettleAsync),
                 (add("free overwritten space"), CleanAsync),
@@ -64,10 +66,14 @@ internal sealed class BackgroundWork : IAsyncDisposable
     /// <summary>Null in a historical tree.</summary>
     public TreePermissions? Grants { private get; init; }
 
+    /// <summary>Null in a historical tree.</summary>
+    public ChangeAuthors? Authors { private get; init; }
+
     /// <summary>Runs every task once.</summary>
     public async Task RunRoundAsync()
     {
         await WriteOutAsync();
+        await RecordAsync();
         foreach (var kind in Enum.GetValues<JobKind>()) await ResumeAsync(kind);
         await FollowAsync();
         await ReclaimAsync();
@@ -97,6 +103,8 @@ internal sealed class BackgroundWork : IAsyncDisposable
         await _detached.RemoveAsync(_stopping.Token);
         await _content.Changes.ReclaimSomeAsync(_stopping.Token);
     }
+
+    private Task RecordAsync() => Authors?.RunRoundAsync(_stopping.Token) ?? Task.CompletedTask;
 
     private Task SnapshotAsync() => Snapshots?.RunAsync() ?? Task.CompletedTask;
 

@@ -1,5 +1,6 @@
 using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Audit;
+using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Data;
@@ -45,6 +46,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         {
             Snapshots = History is null ? null : new ScheduledSnapshots(History.Snapshots, clock),
             Losses = History?.Losses,
+            Authors = History is null ? null : volume.Authors,
             Jobs = History is null ? null : Jobs,
             Grants = History is null ? null : Grants,
             Tombstones = History is null ? null : new TombstoneSweep(store, clock),
@@ -100,6 +102,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         var tree = Create(store, found.Identity, origin: null, options, clock, logger, audit, sids);
         if (tree.Claims.Table.Top != 0) tree.Names.Roots.GuardClaims();
         await tree.History!.UpgradeAsync();
+        await tree.Mutations.Volume.Authors.BeginAsync(cancellation);
         tree.Opens.Leased.Restore();
         await tree.Opens.RestoreAsync();
         await tree.Mutations.EndAllUnnamedAsync();
@@ -175,6 +178,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         {
             Limits = limits,
             Audit = new TreeAudit(store, audit, clock),
+            Authors = new ChangeAuthors(store, new SipHash(identity.HandleKey), options, clock),
             Quotas = new QuotaGuard(store, dirty, clock),
         };
         return new FileTree(store, volume, opens, origin, options, clock, logger);

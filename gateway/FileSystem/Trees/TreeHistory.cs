@@ -11,7 +11,7 @@ namespace Gateway.FileSystem.Trees;
 internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimeProvider clock)
 {
     /// <summary>The default length of the window.</summary>
-    public static readonly TimeSpan DefaultWindow = TimeSpan.FromDays(7);
+    public static readonly TimeSpan DefaultWindow = TimeSpan.FromDays(30);
 
     public static readonly TimeSpan WindowMax = TimeSpan.FromDays(3650);
 
@@ -50,6 +50,9 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
         var status = StoreStatus.Of(await store.ExecuteAsync(keep));
         return status == FileStatus.Ok && keep.IsRefused ? FileStatus.NotEmpty : status;
     }
+
+    /// <summary>Ends the protection of all that is in the history now, so that it gives way when space is short.</summary>
+    public async ValueTask<FileStatus> ReleaseAsync() => StoreStatus.Of(await store.ExecuteAsync(ProtectHistory.ReleaseAll()));
 
     /// <summary>The directories whose new files have no history.</summary>
     public List<ulong> ListExcluded()

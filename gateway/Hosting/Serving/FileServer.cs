@@ -63,6 +63,9 @@ internal sealed class FileServer(
     /// <inheritdoc cref="FileTreeOptions.Allows"/>
     public Func<FormatNeed, bool> Allows { private get; init; } = _ => true;
 
+    /// <inheritdoc cref="FileTreeOptions.TryRaiseFormatAsync"/>
+    public Func<FormatNeed, CancellationToken, Task<bool>> TryRaiseFormatAsync { private get; init; } = (_, _) => Task.FromResult(true);
+
     /// <summary>Returns true for a volume that belongs at this gateway, so that its clients should wait for it here.</summary>
     public Func<string, bool> IsExpected { private get; set; } = _ => false;
 
@@ -381,6 +384,7 @@ internal sealed class FileServer(
         var treeOptions = new FileTreeOptions
         {
             Allows = Allows,
+            TryRaiseFormatAsync = TryRaiseFormatAsync,
             AddLoop = work => Loops.Add($"{work} in volume {volume}", _logger),
             RootOwner = Roots is not null && FileTree.IsNew(store) ? await Roots.FindOwnerAsync(volume, cancellation) : 0,
         };

@@ -128,7 +128,7 @@ internal sealed class Admission : IAdmission
     /// <summary>The space of the volume, or less if a quota or a claim limits the inode.</summary>
     public async ValueTask<StatisticsResult> ReadSpaceAsync(InodeId inode, CancellationToken cancellation)
     {
-        var found = await Tree.Attributes.GetStatisticsAsync(inode, cancellation);
+        var found = await Tree.Attributes.GetStatisticsAsync(inode, Caller, cancellation);
         var space = Tree.Quotas.Narrow(found.Statistics, inode, null);
         var claim = ClaimExports.DirectoryOf(ExportId);
         return found with { Statistics = claim > 0 ? Tree.Claims.Table.Describe(claim, space) : space };

@@ -14,7 +14,7 @@ internal static class Nfs3Translation
             FileStatus.Ok => Nfs3Status.Ok,
             FileStatus.NotPermitted => Nfs3Status.NotOwner,
             FileStatus.NoEntry => Nfs3Status.NoEntry,
-            FileStatus.InputOutput => Nfs3Status.IO,
+            FileStatus.InputOutput or FileStatus.VersionDropped => Nfs3Status.IO,
             FileStatus.AccessDenied => Nfs3Status.Access,
             FileStatus.Exists => Nfs3Status.Exists,
             FileStatus.NotDirectory => Nfs3Status.NotDirectory,

@@ -12,6 +12,7 @@ internal static class Nfs4Translation
         [FileStatus.NotPermitted] = Nfs4Status.NotOwner,
         [FileStatus.NoEntry] = Nfs4Status.NoEntry,
         [FileStatus.InputOutput] = Nfs4Status.IO,
+        [FileStatus.VersionDropped] = Nfs4Status.IO,
         [FileStatus.AccessDenied] = Nfs4Status.Access,
         [FileStatus.Exists] = Nfs4Status.Exists,
         [FileStatus.NotDirectory] = Nfs4Status.NotDirectory,

@@ -42,7 +42,8 @@ internal static class IoctlAttributes
 
         // Linux preallocates the holes of a sparse file in this way.
         var (dos, holeBytes) = (attributes.Attributes.Dos, attributes.Attributes.Size - attributes.Attributes.Used);
-        if (!isSparse && (dos & DosAttributes.Sparse) != 0 && !await file.Tree.Ranges.HasSpaceAsync(holeBytes)) return NtStatus.DiskFull;
+        if (!isSparse && (dos & DosAttributes.Sparse) != 0 && !await file.Tree.Ranges.HasSpaceAsync(holeBytes, file.Token.Caller))
+            return NtStatus.DiskFull;
 
         var wanted = isSparse ? dos | DosAttributes.Sparse : dos & ~DosAttributes.Sparse;
         var status = wanted == dos ? FileStatus.Ok : await file.Attributes.SetAsync(new AttributeChanges { Dos = wanted });

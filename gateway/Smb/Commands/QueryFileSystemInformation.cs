@@ -29,9 +29,10 @@ internal static class QueryFileSystemInformation
         {
             case FileSystemInformationClass.Size or FileSystemInformationClass.FullSize:
                 var directory = request.Tree.IsSnapshot ? files.Root : request.Tree.Root;
-                var statistics = await files.Attributes.GetStatisticsAsync(directory, request.Aborted);
+                var caller = request.Tree.Session.Token.Caller;
+                var statistics = await files.Attributes.GetStatisticsAsync(directory, caller, request.Aborted);
                 if (statistics.Status != FileStatus.Ok) return statistics.Status.ToNtStatus();
-                var space = files.Quotas.Narrow(statistics.Statistics, directory, request.Tree.Session.Token.Caller);
+                var space = files.Quotas.Narrow(statistics.Statistics, directory, caller);
                 WriteSize(request, informationClass, space);
                 break;
             case FileSystemInformationClass.Volume:

@@ -32,6 +32,10 @@ internal sealed class VolumeMetrics : IDisposable
             "nasgate.volume.history.shortened",
             "1 if the history is shorter than its window because space was low",
             static volume => volume.History is { IsShortened: true } ? 1 : 0);
+        OwnedGauge(
+            "nasgate.volume.history.refused_writers",
+            "Authors whose writes are refused to keep the history, at most 5",
+            static volume => volume.History?.RefusedWriters.Count ?? 0);
         OwnedCounter("nasgate.volume.read", "Data read from nodes or cache", static volume => volume.ReadBytes, "By");
         OwnedCounter("nasgate.volume.written", "Data written to nodes", static volume => volume.WrittenBytes, "By");
         OwnedCounter("nasgate.volume.healed", "Data copied to nodes by heal", static volume => volume.HealedBytes, "By");

@@ -2,6 +2,7 @@ using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Store.History;
 using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
@@ -81,45 +82,32 @@ internal sealed class MajorityReads(IVolumeStore store, Func<bool> isOn, RoundTr
         }
     }
 
-    private sealed class ChangeWatch(MutationContext context) : MutationContext
+    private sealed class ChangeWatch(MutationContext context) : ForwardingContext(context)
     {
         public bool HasChanged { get; private set; }
-
-        public override ulong Epoch => context.Epoch;
-
-        public override long ClockNanoseconds => context.ClockNanoseconds;
-
-        public override bool IsFull => context.IsFull;
-
-        public override bool TryGet(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value) => context.TryGet(key, out value);
-
-        public override IRowCursor OpenCursor() => context.OpenCursor();
 
         public override void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
         {
             HasChanged = true;
-            context.Put(key, value);
+            base.Put(key, value);
         }
 
         public override void Delete(ReadOnlySpan<byte> key)
         {
             HasChanged = true;
-            context.Delete(key);
+            base.Delete(key);
         }
-
-        public override void KeepOldValue(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long since) =>
-            context.KeepOldValue(key, value, since);
 
         public override void Reference(SliceRef slice)
         {
             HasChanged = true;
-            context.Reference(slice);
+            base.Reference(slice);
         }
 
-        public override void Discard(SliceRef slice, bool isInWindow = true)
+        public override void Discard(SliceRef slice, RetentionClass retention = default)
         {
             HasChanged = true;
-            context.Discard(slice, isInWindow);
+            base.Discard(slice, retention);
         }
     }
 }

@@ -7,7 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>
-/// Loads the old values that this gateway lacks, and frees what is older than the window of the history. A full disk shortens the window.
+/// Loads the old values that this gateway lacks, and frees what is older than the window of the history. When space is short, it also
+/// frees what may give way (ADR 70).
 /// </summary>
 internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceStorage slices, TimeProvider time, ILogger logger)
 {
@@ -28,7 +29,10 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     private readonly MissingRuns _missing = new(rows, slices, logger);
     private readonly RunThinning _thinning = new(rows, store, slices);
     private readonly FreedSpace _freed = new(time);
+    private readonly VersionDrops _drops = new(store);
+    private readonly ProtectionUpkeep _protection = new(store, time);
     private volatile HistoryBytes _bytes = HistoryBytes.None;
+    private long _oldValueBytes;
     private long? _stepped;
     private long? _moved;
     private (ulong Index, long At, TimeSpan Pause)? _counted;
@@ -51,6 +55,8 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
             Window = TimeSpan.FromSeconds(history.WindowSeconds),
             Since = DateTimeOffset.FromUnixTimeSeconds(history.FloorSecond),
             Bytes = bytes.Window,
+            ProtectedBytes = bytes.ProtectedFrom(0),
+            RefusedWriters = Writers?.ListRefused() ?? [],
             IsShortened = MarkShortened.IsSet(present),
             Names = bytes.Alone.Count,
             NamedBytes = bytes.Named,
@@ -75,10 +81,13 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     /// <summary>Ends the history of what is older, and frees what only that needed.</summary>
     /// <param name="keptSeconds">How much is kept, in seconds in which the volume was served.</param>
     /// <param name="leastFloor">The moments before the one with this number go too, however young they are.</param>
-    public async Task MoveAsync(uint keptSeconds, uint leastFloor = 0)
+    /// <returns>The bytes of content that were freed.</returns>
+    public async Task<long> MoveAsync(uint keptSeconds, uint leastFloor = 0)
     {
-        _freed.Add(await _floor.MoveAsync(keptSeconds, leastFloor));
+        var freed = await _floor.MoveAsync(keptSeconds, leastFloor);
+        _freed.Add(freed);
         Count();
+        return freed;
     }
 
     /// <inheritdoc cref="MissingRuns.LoadAsync"/>
@@ -108,14 +117,61 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     private async Task StepAsync(bool isAsked, long wantedBytes)
     {
         _stepped = time.GetTimestamp();
-        var (window, expired, shortened, mark) = FindFloors(FindShortage(wantedBytes));
-        if (mark is not null && await store.ExecuteAsync(mark) != StoreOutcome.Ok) return;
+        await FollowProtectionAsync();
 
-        if (isAsked || shortened != 0 || IsOver(_moved, MovePeriod) || HasClockJumpedOverFloor())
+        var stepBytes = FindShortage(wantedBytes)?.StepBytes ?? 0;
+        var left = stepBytes - await DropAsync(RetentionClass.Superseded, stepBytes);
+        left -= await MoveFloorAsync(isAsked, left > 0 ? FindShortage(wantedBytes) : null);
+        foreach (var flooder in _bytes.Protection.Flooders.OrderByDescending(_bytes.ScratchOf))
+            left -= await DropAsync(RetentionClass.ScratchOf(flooder), left);
+        foreach (var (author, bytes) in Writers?.TakeWaiting() ?? [])
+            await DropAsync(RetentionClass.ScratchOf(author), FindShortage(bytes)?.FindOwnBytes(_bytes.OwnOf(author)) ?? 0);
+    }
+
+    private async Task FollowProtectionAsync()
+    {
+        uint oldEnough;
+        using (var present = rows.OpenSnapshot())
         {
-            _moved = time.GetTimestamp();
-            await MoveAsync(window, Math.Max(expired, shortened));
+            var history = HistoryProtection.IsOn(present) ? HistoryRow.Find(present) : null;
+            var runs = history is null ? [] : SlicedRun.ReadAll(present, history.FloorRun, uint.MaxValue);
+            _oldValueBytes = runs.SelectMany(run => run.Slices).Sum(slice => (long)slice.Length);
+            if (history is null) return;
+            oldEnough = FindOlderThan(present, (uint)HistoryProtection.Period.TotalSeconds);
         }
+
+        if (slices.ContentSpace is not { } space) return;
+        var floodBytes = Math.Max(FreedSpace.UsefulBytes, space.OnDataNodes.LowBytes / 2);
+        if (await _protection.FollowAsync(_bytes, oldEnough, floodBytes, author => Writers?.Reserve.WrittenBytesOf(author) ?? 0)) Count();
+    }
+
+    private async Task<long> DropAsync(RetentionClass retention, long bytes)
+    {
+        var freed = _bytes.ByClass[retention] > 0 ? await _drops.DropAsync(retention, bytes) : 0;
+        if (freed == 0) return 0;
+
+        _freed.Add(freed);
+        Count();
+        return freed;
+    }
+
+    private async Task<long> MoveFloorAsync(bool isAsked, Shortage? shortage)
+    {
+        var (window, expired, shortened, mark) = FindFloors(shortage);
+        if (mark is not null && await store.ExecuteAsync(mark) != StoreOutcome.Ok) return 0;
+        if (!isAsked && shortened == 0 && !IsOver(_moved, MovePeriod) && !HasClockJumpedOverFloor()) return 0;
+
+        _moved = time.GetTimestamp();
+        return await MoveAsync(window, Math.Max(expired, shortened));
+    }
+
+    // Without changes no moment says how long the volume has been served, and what was deleted last must age all the same.
+    private uint FindOlderThan(IRowReader present, uint seconds)
+    {
+        var last = Moment.FindPresent(present);
+        if (_seen?.Number != last.Number) _seen = (last.Number, time.GetTimestamp());
+        var served = last.ServedSeconds + (uint)time.GetElapsedTime(_seen.Value.At).TotalSeconds;
+        return MoveFloor.FindOldEnough(present, served, seconds);
     }
 
     private (uint WindowSeconds, uint Expired, uint Shortened, MarkShortened? Mark) FindFloors(Shortage? shortage)
@@ -126,17 +182,17 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
         // It may be switched on before the floor is moved.
         if (HistoryRow.Find(present) is not { } history) return (uint.MaxValue, 0, 0, wasShortened ? new(false) : null);
 
-        // Without changes no moment says how long the volume has been served, and what was deleted last must go all the same.
-        var last = Moment.FindPresent(present);
-        if (_seen?.Number != last.Number) _seen = (last.Number, time.GetTimestamp());
-        var served = last.ServedSeconds + (uint)time.GetElapsedTime(_seen.Value.At).TotalSeconds;
-        var expired = MoveFloor.FindOldEnough(present, served, history.WindowSeconds);
+        var expired = FindOlderThan(present, history.WindowSeconds);
+        var shortened = shortage?.FindFloor(present, history, FindReleased(present)) ?? 0;
 
         // The window is whole again when its age moves the floor, or holds it.
-        var shortened = shortage?.FindFloor(present, history) ?? 0;
         var isShortened = shortened > Math.Max(history.Floor, expired) || (wasShortened && expired == 0);
         return (history.WindowSeconds, expired, shortened, isShortened == wasShortened ? null : new(isShortened));
     }
+
+    // The row follows the age only where content has died, but old values take space too.
+    private uint FindReleased(IRowReader present) => Math.Max(
+        HistoryProtection.Read(present).ReleasedThrough, FindOlderThan(present, (uint)HistoryProtection.Period.TotalSeconds));
 
     private bool HasClockJumpedOverFloor()
     {
@@ -146,11 +202,15 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
 
     // Null while the space is only assumed.
     private Shortage? FindShortage(long wantedBytes) =>
-        slices.ContentSpace is { } space ? new Shortage(space, _bytes.Window, wantedBytes, _freed.ComingBytes) : null;
+        slices.ContentSpace is { } space ? new Shortage(space, _bytes.Reclaimable, wantedBytes, _freed.ComingBytes) : null;
 
     private void Tell(long wantedBytes)
     {
         var (shortage, mayCome) = (FindShortage(wantedBytes), _freed.MayCome);
+
+        // The history is not the cause while a witness limits the volume.
+        var isCause = shortage?.Space is { } space && space.AvailableBytes <= space.LimitBytes;
+        Writers?.Protected = isCause ? new ProtectedHistory(_bytes, _oldValueBytes) : ProtectedHistory.None;
         Writers?.Tell(
             isKept: mayCome || FindHistory() is not null,
             canGive: shortage?.CanGive(mayCome) ?? true,

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
@@ -11,11 +12,13 @@ namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>
 /// A store of which no change fails on full nodes while the history can give up space, or the nodes are about to free enough. The change
-/// waits for that.
+/// waits for that. If the history is protected, the writer that fills the volume is refused first.
 /// </summary>
 /// <remarks>Any thread.</remarks>
 internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVolumeStore
 {
+    private const int RefusedMax = 5;
+
     /// <summary>
     /// Clients wait longer than that for an answer. It is longer than <see cref="FreedSpace.BackMax"/>, so that a change ends with space
     /// or with NoSpace: SMB clients do not try again.
@@ -25,6 +28,9 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     /// <summary>The nodes report their space once a second.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>By author: the bytes that it waits for.</summary>
+    private readonly ConcurrentDictionary<ulong, long> _waiting = [];
+    private volatile ProtectedHistory _protected = ProtectedHistory.None;
     private volatile TaskCompletionSource _wanted = New();
     private volatile bool _isKept;
     private volatile bool _canGive;
@@ -41,11 +47,20 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     /// <summary>Null to show only what has been reported and counted.</summary>
     public SpaceForecast? Forecast { get; init; }
 
+    public WriterReserve Reserve { get; } = new();
+
+    /// <summary>To be set after the history was scanned.</summary>
+    public ProtectedHistory Protected
+    {
+        get => _protected;
+        set => _protected = value;
+    }
+
     public ulong Epoch => store.Epoch;
 
     public ulong WriteVerifier => store.WriteVerifier;
 
-    /// <summary>What only the history needs counts as free, because it is deleted on demand.</summary>
+    /// <summary>The history that gives way to any writer counts as free, because it is deleted on demand.</summary>
     public StoreSpace Space
     {
         get
@@ -76,6 +91,16 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         return Interlocked.Exchange(ref _wantedBytes, 0);
     }
 
+    /// <summary>The authors that have waited since the last call, with the bytes that they waited for.</summary>
+    public List<KeyValuePair<ulong, long>> TakeWaiting() => [.. _waiting.Where(_waiting.TryRemove)];
+
+    /// <summary>The authors that were refused because the history is protected, and that still have hardly any space.</summary>
+    public List<Author> ListRefused() =>
+    [
+        .. Reserve.Refused.Where(author => Protected.BytesFor(author.Id) > 0 && SpaceShownTo(author).AvailableBytes < Space.LowBytes / 2)
+            .Take(RefusedMax),
+    ];
+
     /// <summary>To be called after the history was scanned.</summary>
     /// <param name="isKept">False if the volume has no history.</param>
     /// <param name="canGive">False if nothing is left that the history could give up.</param>
@@ -90,14 +115,27 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     }
 
     public ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation = default) =>
-        store.Space.AvailableBytes >= bytes ? ValueTask.FromResult(StoreOutcome.Ok) : FreeSpaceAsync(bytes, cancellation);
+        store.Space.AvailableBytes >= bytes ? ValueTask.FromResult(StoreOutcome.Ok) : FreeSpaceAsync(bytes, 0, cancellation);
 
-    public async ValueTask<bool> HasSpaceAsync(long bytes, CancellationToken cancellation = default)
+    public ValueTask<StoreOutcome> AdmitWriteAsync(Author author, long bytes, long bufferedBytes, CancellationToken cancellation = default)
+    {
+        var space = store.Space;
+        if (space.AvailableBytes - bufferedBytes - bytes < space.LowBytes) return AdmitShortAsync(author, bytes, bufferedBytes, cancellation);
+
+        Reserve.EndShortage();
+        Reserve.NoteWritten(author.Id, bytes, isShort: false);
+        return ValueTask.FromResult(StoreOutcome.Ok);
+    }
+
+    public StoreSpace SpaceShownTo(Author author) =>
+        WithoutReserve(author.Id, Forecast?.Read(author.Id).Space ?? SpaceOf(author.Id));
+
+    public async ValueTask<bool> HasSpaceAsync(long bytes, Author author = default, CancellationToken cancellation = default)
     {
         var began = time.GetTimestamp();
-        while (Space.AvailableBytes < bytes)
+        while (bytes > 0 && WithoutReserve(author.Id, SpaceOf(author.Id)).AvailableBytes < bytes)
         {
-            if (ShownSpace.AvailableBytes < bytes || time.GetElapsedTime(began) >= WaitMax) return false;
+            if (SpaceShownTo(author).AvailableBytes < bytes || time.GetElapsedTime(began) >= WaitMax) return false;
             await Task.Delay(Pause, time, cancellation);
         }
 
@@ -107,7 +145,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     public ValueTask<StoreOutcome> ExecuteAsync(Mutation mutation, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(mutation);
-        if (mutation is SetHistory or DeleteSnapshot) return ChangeHistoryAsync(mutation, cancellation);
+        if (mutation is SetHistory or DeleteSnapshot or ProtectHistory) return ChangeHistoryAsync(mutation, cancellation);
         if (mutation is CreateSnapshot) return NameAsync(mutation, cancellation);
         if (!mutation.NeedsSpace) Volatile.Write(ref _neededLook, Volatile.Read(ref _begunLook) + 1);
         return mutation.NeedsSpace && store.Space is { IsNearlyFull: true } or { AvailableBytes: <= 0 }
@@ -135,11 +173,35 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
 
     private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private bool MayGive(long bytes, long neededLook) =>
-        _isKept && (Volatile.Read(ref _toldLook) < neededLook || _canGive && bytes <= Volatile.Read(ref _limitBytes));
+    // With what gives way only to the author.
+    private StoreSpace SpaceOf(ulong author)
+    {
+        var space = Space;
+        var available = Math.Min(space.TotalBytes, space.AvailableBytes + Protected.Content.OwnOf(author));
+        return space with { FreeBytes = Math.Max(space.FreeBytes, available), AvailableBytes = available };
+    }
 
-    private bool IsWorthWaiting(long bytes, long neededLook, long began) =>
-        MayGive(bytes, neededLook) || time.GetElapsedTime(began) < WaitMax && IsComing(bytes);
+    private StoreSpace WithoutReserve(ulong author, StoreSpace space)
+    {
+        var writable = Reserve.FindWritableBytes(author, space.AvailableBytes, Protected.ReserveFor(author, store.Space));
+        var kept = Math.Max(0, space.AvailableBytes - writable);
+        return new StoreSpace(space.TotalBytes - kept, space.FreeBytes - kept, space.AvailableBytes - kept);
+    }
+
+    private Wait BeginWait(ulong author) => new(author, NeededLook, time.GetTimestamp());
+
+    // A change without an author is most likely that of the heaviest writer, such as the slice of a write that was admitted.
+    private ulong AuthorOf(Wait wait) => wait.Author != 0 ? wait.Author : Reserve.Heaviest;
+
+    private bool MayGive(long bytes, Wait wait) =>
+        _isKept && (Volatile.Read(ref _toldLook) < wait.NeededLook
+            || bytes <= Volatile.Read(ref _limitBytes) && (_canGive || FitsWithOwn(bytes, AuthorOf(wait))));
+
+    private bool FitsWithOwn(long bytes, ulong author) =>
+        Protected.Content.OwnOf(author) > 0 && SpaceOf(author).AvailableBytes >= bytes;
+
+    private bool IsWorthWaiting(long bytes, Wait wait) =>
+        MayGive(bytes, wait) || time.GetElapsedTime(wait.Began) < WaitMax && IsComing(bytes);
 
     private bool IsComing(long bytes)
     {
@@ -170,25 +232,34 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<StoreOutcome> ExecuteLaterAsync(Mutation mutation, CancellationToken cancellation)
     {
-        var (began, look) = (time.GetTimestamp(), NeededLook);
+        var wait = BeginWait(mutation.Author.Id);
         while (true)
         {
             // Without space to wait for, the mutation says itself what is refused. The nodes may also become full while it is queued.
-            var waits = store.Space.AvailableBytes <= 0 && IsWorthWaiting(1, look, began);
+            var waits = store.Space.AvailableBytes <= 0 && IsWorthWaiting(1, wait);
             var outcome = waits ? StoreOutcome.NoSpace : await store.ExecuteAsync(mutation, cancellation);
-            if (!waits && (outcome != StoreOutcome.NoSpace || !IsWorthWaiting(1, look, began))) return outcome;
-            if (!await WaitAsync(1, look, began, cancellation)) return StoreOutcome.Unavailable;
+            if (!waits && (outcome != StoreOutcome.NoSpace || !IsWorthWaiting(1, wait))) return outcome;
+            if (!await WaitAsync(1, wait, cancellation)) return StoreOutcome.Unavailable;
         }
     }
 
-    private async ValueTask<StoreOutcome> FreeSpaceAsync(long bytes, CancellationToken cancellation)
+    private async ValueTask<StoreOutcome> AdmitShortAsync(Author author, long bytes, long bufferedBytes, CancellationToken cancellation)
     {
-        var (began, look) = (time.GetTimestamp(), NeededLook);
+        var kept = Reserve.FindKeptBytes(author.Id, bytes, Protected.ReserveFor(author.Id, store.Space));
+        var outcome = await FreeSpaceAsync(bytes + bufferedBytes + kept, author.Id, cancellation);
+        if (outcome == StoreOutcome.Ok) Reserve.NoteWritten(author.Id, bytes, isShort: true);
+        else if (outcome == StoreOutcome.NoSpace && Protected.BytesFor(author.Id) >= bytes) Reserve.NoteRefused(author);
+        return outcome;
+    }
+
+    private async ValueTask<StoreOutcome> FreeSpaceAsync(long bytes, ulong author, CancellationToken cancellation)
+    {
+        var wait = BeginWait(author);
         while (store.Space.AvailableBytes < bytes)
         {
             // The space may have come just now.
-            if (!IsWorthWaiting(bytes, look, began) && store.Space.AvailableBytes < bytes) return StoreOutcome.NoSpace;
-            if (!await WaitAsync(bytes, look, began, cancellation)) return StoreOutcome.Unavailable;
+            if (!IsWorthWaiting(bytes, wait) && store.Space.AvailableBytes < bytes) return StoreOutcome.NoSpace;
+            if (!await WaitAsync(bytes, wait, cancellation)) return StoreOutcome.Unavailable;
         }
 
         return StoreOutcome.Ok;
@@ -198,31 +269,36 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     private async ValueTask<SliceWriteResult> WriteLaterAsync(
         ReadOnlyMemory<byte> data, IPayloadSource? source, byte contentClass, CancellationToken cancellation)
     {
-        var (began, look) = (time.GetTimestamp(), NeededLook);
+        var wait = BeginWait(0);
         while (true)
         {
             // The nodes may also refuse what seems to fit: a fast writer fills them between two reports of their space.
-            var waits = store.Space.AvailableBytes < data.Length && IsWorthWaiting(data.Length, look, began);
+            var waits = store.Space.AvailableBytes < data.Length && IsWorthWaiting(data.Length, wait);
             var written = waits
                 ? new SliceWriteResult(StoreOutcome.NoSpace, default)
                 : await store.WriteSliceAsync(data, source, contentClass, cancellation);
-            if (!waits && (written.Outcome != StoreOutcome.NoSpace || !IsWorthWaiting(data.Length, look, began))) return written;
-            if (!await WaitAsync(data.Length, look, began, cancellation)) return new SliceWriteResult(StoreOutcome.Unavailable, default);
+            if (!waits && (written.Outcome != StoreOutcome.NoSpace || !IsWorthWaiting(data.Length, wait))) return written;
+            if (!await WaitAsync(data.Length, wait, cancellation)) return new SliceWriteResult(StoreOutcome.Unavailable, default);
         }
     }
 
-    private async Task<bool> WaitAsync(long bytes, long neededLook, long began, CancellationToken cancellation)
+    private async Task<bool> WaitAsync(long bytes, Wait wait, CancellationToken cancellation)
     {
         // No history goes for a change that waits only because of the forecast.
-        if (MayGive(bytes, neededLook))
+        if (MayGive(bytes, wait))
         {
             // A larger number that is overwritten here is written again after the pause.
             if (bytes > Volatile.Read(ref _wantedBytes)) Volatile.Write(ref _wantedBytes, bytes);
+            if (AuthorOf(wait) is var author && Protected.Content.OwnOf(author) > 0) _waiting[author] = bytes;
             _wanted.TrySetResult();
-            if (time.GetElapsedTime(began) >= WaitMax) return false;
+            if (time.GetElapsedTime(wait.Began) >= WaitMax) return false;
         }
 
         await Task.Delay(Pause, time, cancellation);
         return true;
     }
+
+    /// <param name="Author">Whose scratch files may give way; 0 if that is not known.</param>
+    /// <param name="NeededLook">See <see cref="PatientStore.NeededLook"/>.</param>
+    private readonly record struct Wait(ulong Author, long NeededLook, long Began);
 }

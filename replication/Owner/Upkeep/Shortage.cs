@@ -11,7 +11,7 @@ namespace Gateway.Replication.Owner.Upkeep;
 /// never cross.
 /// </remarks>
 /// <param name="Space">As the nodes have reported it.</param>
-/// <param name="HistoryBytes">The content that only the window needs.</param>
+/// <param name="HistoryBytes">The content of the window that gives way to any writer.</param>
 /// <param name="WantedBytes">What a change waits for; 0 if none waits.</param>
 /// <param name="ComingBytes">Given up already, and not reported yet.</param>
 internal readonly record struct Shortage(ContentSpace Space, long HistoryBytes, long WantedBytes, long ComingBytes)
@@ -29,6 +29,13 @@ internal readonly record struct Shortage(ContentSpace Space, long HistoryBytes, 
     public long GainBytes =>
         (Space with { AvailableBytes = Space.AvailableBytes + HistoryBytes + ComingBytes }).UsableBytes - Space.UsableBytes;
 
+    /// <summary>How much content is to go in this step.</summary>
+    public long StepBytes => !Exists ? 0 : Math.Max(0, IsWanted ? LackingBytes : Math.Min(LackingBytes, HistoryBytes / Share + 1));
+
+    private long LackingBytes => MarginBytes + (IsWanted ? WantedBytes : 0) - Space.AvailableBytes - ComingBytes;
+
+    private long MarginBytes => Space.OnDataNodes.LowBytes / (Space.IsPartial ? Share : 1);
+
     private bool IsWanted => WantedBytes > 0 && WantedBytes <= Space.LimitBytes;
 
     private bool IsLow => Space.OnDataNodes.IsNearlyFull || IsWanted && Space.AvailableBytes < WantedBytes;
@@ -40,21 +47,27 @@ internal readonly record struct Shortage(ContentSpace Space, long HistoryBytes, 
     /// <param name="mayCome">Space that was given up is on its way.</param>
     public bool CanGive(bool mayCome) => !IsLow || mayCome || CanHelp && HistoryBytes >= FreedSpace.UsefulBytes;
 
+    /// <summary>How much of its own scratch files must go for the change that waits. None goes if that is not needed, or not enough.</summary>
+    public long FindOwnBytes(long scratchBytes)
+    {
+        var missing = WantedBytes - Space.AvailableBytes - ComingBytes - HistoryBytes;
+        return IsWanted && missing > 0 && missing <= scratchBytes ? missing + MarginBytes / 2 : 0;
+    }
+
     /// <summary>The number of the moment that is to be the floor after this step; 0 if nothing needs to go.</summary>
     /// <param name="rows">The present rows.</param>
     /// <param name="history">Their row of the history.</param>
-    public uint FindFloor(IRowReader rows, HistoryRow history)
+    /// <param name="floorMax">Later moments are protected.</param>
+    public uint FindFloor(IRowReader rows, HistoryRow history, uint floorMax)
     {
-        var margin = Space.OnDataNodes.LowBytes / (Space.IsPartial ? Share : 1);
-        var lacking = margin + (IsWanted ? WantedBytes : 0) - Space.AvailableBytes - ComingBytes;
-        if (!Exists || lacking <= 0) return 0;
+        if (StepBytes == 0) return 0;
 
-        var floor = DeadSlice.FindFloorFreeing(rows, IsWanted ? lacking : Math.Min(lacking, HistoryBytes / Share + 1));
-        if (HistoryBytes >= lacking) return floor;
+        var floor = DeadSlice.FindFloorFreeing(rows, StepBytes, floorMax);
+        if (HistoryBytes >= LackingBytes) return floor;
 
         // Old values of rows take space too.
         var moments = Moment.FindPresent(rows).Number - history.Floor;
         var given = Math.Min(moments, Math.Max(1, moments / (uint)(IsWanted ? ShareWhileWanted : Share)));
-        return Math.Max(floor, history.Floor + given);
+        return Math.Max(floor, Math.Min(floorMax, history.Floor + given));
     }
 }

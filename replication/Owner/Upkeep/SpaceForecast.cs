@@ -22,14 +22,15 @@ internal sealed class SpaceForecast(ISliceStorage slices, ReleaseTally tally, Fu
     private readonly ReportLag _used = new(time);
     private long _discardedBytes;
 
-    /// <summary>The content of the window that the tally lacks: from earlier owners, and from snapshots that were removed.</summary>
-    private long _untalliedBytes;
+    /// <summary>The history as it was counted, and followed since by the tally; and the tally at that entry.</summary>
+    private (HistoryBytes Bytes, ReleasedBytes Tally) _history = (HistoryBytes.None, default);
 
-    /// <summary>The last count, and the tally at that entry. Null if they may be of different entries.</summary>
-    private (HistoryBytes Bytes, ReleasedBytes Tally)? _counted;
+    /// <summary>The changes of rules that the last count includes. Null if its rows and the tally may be of different entries.</summary>
+    private long? _countedRules;
 
-    /// <summary>Takes constant time. To be called about once a second, or more often.</summary>
-    public ExpectedSpace Read()
+    /// <summary>Reads no row. To be called about once a second, or more often.</summary>
+    /// <param name="author">What gives way only to this author counts as free too.</param>
+    public ExpectedSpace Read(ulong author = 0)
     {
         lock (_gate)
         {
@@ -37,8 +38,8 @@ internal sealed class SpaceForecast(ISliceStorage slices, ReleaseTally tally, Fu
             var written = writtenBytes();
             if (slices.ContentSpace is not { } now) return new ExpectedSpace(slices.Space, 0, 0);
 
-            var released = tally.Current.Bytes;
-            var (discarded, window) = (released.Discarded - _discardedBytes, Math.Max(0, _untalliedBytes + released.Window));
+            var (history, released) = FollowTally();
+            var (discarded, window) = (released.Discarded - _discardedBytes, history.Reclaimable + history.OwnOf(author));
             _discardedBytes = released.Discarded;
 
             var used = now.TotalBytes - Math.Max(0, now.AvailableBytes);
@@ -52,12 +53,14 @@ internal sealed class SpaceForecast(ISliceStorage slices, ReleaseTally tally, Fu
         }
     }
 
-    /// <summary>Reads a row for each slice of the history, but only at first and after a snapshot has changed. One thread.</summary>
+    /// <summary>Reads a row for each slice of the history, but only at first and after a rule has changed. One thread.</summary>
     /// <returns>The bytes of single snapshots are those of the last such reading.</returns>
     public HistoryBytes CountHistory(IRowStore rows)
     {
-        if (_counted is var (last, then) && tally.Current.Bytes is var now && now.SnapshotChanges == then.SnapshotChanges)
-            return last with { Window = last.Window + now.Window - then.Window, Named = last.Named + now.Named - then.Named };
+        lock (_gate)
+        {
+            if (FollowTally() is var (followed, now) && now.RuleChanges == _countedRules) return followed;
+        }
 
         for (var wait = default(SpinWait); ; wait.SpinOnce())
         {
@@ -67,10 +70,15 @@ internal sealed class SpaceForecast(ISliceStorage slices, ReleaseTally tally, Fu
             if (index != present.Position.Index && wait.Count < AttemptsMax) continue;
 
             var counted = HistoryBytes.Count(present);
-            lock (_gate) _untalliedBytes = counted.Window - released.Window;
-            _counted = index == present.Position.Index ? (counted, released) : null;
+            lock (_gate) (_history, _countedRules) = ((counted, released), index == present.Position.Index ? released.RuleChanges : null);
             return counted;
         }
+    }
+
+    private (HistoryBytes Bytes, ReleasedBytes Tally) FollowTally()
+    {
+        var now = tally.Current.Bytes;
+        return _history = (_history.Bytes.Follow(_history.Tally, now), now);
     }
 
     private static long UsableWith(ContentSpace space, long freedBytes) =>

@@ -8,12 +8,12 @@ namespace Gateway.Replication.Store.History;
 /// <summary>
 /// A slice that no file refers to any more, and that the history may need:
 /// <code>
-/// 00 'd' moment of death (4) slice (16)   length (4)
+/// 00 'd' moment of death (4) slice (16)   length (4) | retention class (8), unless it is protected
 /// </code>
 /// Its row among the live slices stays, so the nodes keep and heal it like any other.
 /// </summary>
 /// <param name="Death">Number of the moment in which the last reference went.</param>
-internal readonly record struct DeadSlice(uint Death, SliceRef Slice)
+internal readonly record struct DeadSlice(uint Death, SliceRef Slice, RetentionClass Retention = default)
 {
     private const int KeyBytes = 2 + 4 + SliceId.Bytes;
 
@@ -28,12 +28,16 @@ internal readonly record struct DeadSlice(uint Death, SliceRef Slice)
         return key;
     }
 
-    public static byte[] Value(int length)
+    public static byte[] Value(int length, RetentionClass retention = default)
     {
-        var value = new byte[4];
+        var value = new byte[retention == RetentionClass.Protected ? 4 : 4 + 8];
         BinaryPrimitives.WriteInt32LittleEndian(value, length);
+        if (value.Length > 4) BinaryPrimitives.WriteUInt64LittleEndian(value.AsSpan(4), retention.Value);
         return value;
     }
+
+    public static DeadSlice? Find(IRowReader rows, uint death, SliceId slice) =>
+        rows.TryGet(Key(death, slice), out var value) ? Read(death, slice, value) : null;
 
     /// <summary>Of the next <paramref name="countMax"/> slices that the floor has passed, those that no snapshot needs.</summary>
     /// <param name="rows">The present rows.</param>
@@ -56,15 +60,23 @@ internal readonly record struct DeadSlice(uint Death, SliceRef Slice)
         return found;
     }
 
+    /// <summary>The number of the first moment after this one in which a slice has died; null if there is none.</summary>
+    public static uint? FindDeathAfter(IRowReader rows, uint moment)
+    {
+        using var cursor = rows.OpenCursor();
+        return moment < uint.MaxValue && cursor.Seek(Key(moment + 1, default)) && TryRead(cursor, out var dead) ? dead.Death : null;
+    }
+
     /// <summary>The lowest floor that frees so many bytes, or all that a floor can free. 0 if there is nothing to free.</summary>
-    public static uint FindFloorFreeing(IRowReader rows, long bytes)
+    public static uint FindFloorFreeing(IRowReader rows, long bytes, uint floorMax)
     {
         var named = SnapshotTable.Read(rows);
         var floor = 0u;
         using var cursor = rows.OpenCursor();
         for (var more = cursor.Seek(KeyPrefix); more && bytes > 0 && TryRead(cursor, out var dead); more = cursor.MoveNext())
         {
-            if (named.Need(dead.Slice.Id, dead.Death)) continue;
+            if (dead.Death > floorMax) break;
+            if (dead.Retention == RetentionClass.Dropped || named.Need(dead.Slice.Id, dead.Death)) continue;
             floor = dead.Death;
             bytes -= dead.Slice.Length;
         }
@@ -76,10 +88,13 @@ internal readonly record struct DeadSlice(uint Death, SliceRef Slice)
     {
         var isDead = cursor.Key.Length == KeyBytes && cursor.Key.StartsWith(KeyPrefix);
         dead = isDead
-            ? new DeadSlice(
-                BinaryPrimitives.ReadUInt32BigEndian(cursor.Key[2..]),
-                new SliceRef(SystemRows.ReadSliceId(cursor.Key[6..]), BinaryPrimitives.ReadInt32LittleEndian(cursor.Value), 0))
+            ? Read(BinaryPrimitives.ReadUInt32BigEndian(cursor.Key[2..]), SystemRows.ReadSliceId(cursor.Key[6..]), cursor.Value)
             : default;
         return isDead;
     }
+
+    private static DeadSlice Read(uint death, SliceId slice, ReadOnlySpan<byte> value) => new(
+        death,
+        new SliceRef(slice, BinaryPrimitives.ReadInt32LittleEndian(value), 0),
+        value.Length > 4 ? new RetentionClass(BinaryPrimitives.ReadUInt64LittleEndian(value[4..])) : RetentionClass.Protected);
 }

@@ -11,10 +11,10 @@ internal sealed class FreeHistory(IReadOnlyList<DeadSlice> dead) : SystemMutatio
         foreach (var one in dead)
         {
             // It may have been taken back from the history meanwhile.
-            var key = DeadSlice.Key(one.Death, one.Slice.Id);
-            if (!context.TryGet(key, out _)) continue;
-            context.Discard(one.Slice);
-            context.Delete(key);
+            if (DeadSlice.Find(context, one.Death, one.Slice.Id) is not { } present) continue;
+            if (present.Retention == RetentionClass.Dropped) context.Delete(DroppedSlices.KeyOf(one.Slice.Id));
+            else context.Discard(one.Slice);
+            context.Delete(DeadSlice.Key(one.Death, one.Slice.Id));
         }
 
         var runs = SlicedRun.ReadAll(context, 0, HistoryRow.Find(context)?.FirstRun ?? uint.MaxValue);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
@@ -138,7 +139,12 @@ public abstract class TreeFixture
     protected long CountRows()
     {
         using var rows = Store.OpenSnapshot();
-        return rows.Count;
+        using var cursor = rows.OpenCursor();
+
+        // The first change of an author adds its name for good, and that of the root directory its row.
+        var count = rows.Count - (rows.TryGet(RowKeys.Authors, out _) ? 1 : 0) - (Authorship.Read(rows, InodeId.RootInode) == default ? 0 : 1);
+        for (var more = cursor.Seek([RowKeys.AuthorPrefix]); more && cursor.Key[0] == RowKeys.AuthorPrefix; more = cursor.MoveNext()) count--;
+        return count;
     }
 
     protected static async Task OkAsync(ValueTask<ChangeResult> change) =>

@@ -39,10 +39,10 @@ public sealed class BundleTests : MacHost
     [Test]
     public async Task They_are_removed_with_the_link()
     {
-        var before = (await Host.Tree.Attributes.GetStatisticsAsync(Host.Tree.Root)).Statistics;
+        var before = (await Host.Tree.Attributes.GetStatisticsAsync(Host.Tree.Root, Caller.Root)).Statistics;
         Mac.CloseFile(Mac.CreateFile(Quarantine, options: OpenReparsePoint));
         Assert.That((await Host.Tree.Names.RemoveAsync(Host.Tree.Root, "Current"u8, Caller.Root)).Status, Is.EqualTo(FileStatus.Ok));
-        var after = (await Host.Tree.Attributes.GetStatisticsAsync(Host.Tree.Root)).Statistics;
+        var after = (await Host.Tree.Attributes.GetStatisticsAsync(Host.Tree.Root, Caller.Root)).Statistics;
         Assert.That(after.TotalInodes - after.FreeInodes, Is.EqualTo(before.TotalInodes - before.FreeInodes - 1));
     }
 

@@ -114,9 +114,9 @@ public sealed class FullDiskTests
         Assert.That(clean, report.ToString());
     }
 
-    /// <summary>The past gives way, so files can be overwritten for ever.</summary>
+    /// <summary>The versions within a burst of saves give way, so a file can be overwritten for ever.</summary>
     [Test]
-    public async Task AFullDiskShortensTheHistoryAndRefusesNothing()
+    public async Task AFileIsOverwrittenOnAFullDiskWithoutShorteningTheHistory()
     {
         await StartOnSmallDisksAsync();
         var (code, output) = await _cluster.Nasgate.RunAsync("history", "on");
@@ -131,8 +131,8 @@ public sealed class FullDiskTests
 
         AssertContent(share, "busy");
         var history = await HistoryAsync();
-        Assert.That(history.GetProperty("since").GetDateTimeOffset(), Is.GreaterThan(began), "nothing was given up");
-        Assert.That(history.GetProperty("isShortened").GetBoolean(), Is.True);
+        Assert.That(history.GetProperty("since").GetDateTimeOffset(), Is.EqualTo(began));
+        Assert.That(history.GetProperty("isShortened").GetBoolean(), Is.False);
         _cluster.AssertAlive();
     }
 

@@ -43,27 +43,27 @@ public sealed class RecorderTests
     }
 
     [Test]
-    public async Task A_recorder_deletes_only_what_it_must([Values("on", "off")] string history)
+    public async Task A_recorder_deletes_only_what_it_must([Values("on", "off")] string history, [Values(NfsMount, LockingGuest.SmbMount)] string mount)
     {
         await _nasgate.RequireAsync("history", history);
-        foreach (var mount in new[] { NfsMount, LockingGuest.SmbMount })
-        {
-            await FillAsync(80);
+        await FillAsync(mount, 80);
 
-            // Five percent of the volume are three clips, and the last one has gone beyond the mark.
-            var deleted = await NumberAsync(mount, "prune 75");
-            TestContext.Progress.WriteLine($"measured: {deleted} clips deleted on {mount} with the history {history}");
-            Assert.That(deleted, Is.InRange(3, 5), mount);
-            Assert.That(await NumberAsync(mount, "set -- clip*; gain truncate -s 0 $1; rm $1"), Is.EqualTo(20).Within(8), mount);
-            Assert.That(await NumberAsync(mount, "set -- clip*; gain mv $1 $2"), Is.EqualTo(20).Within(8), mount);
-        }
+        // Five percent of the volume are three clips, and the last one has gone beyond the mark.
+        var deleted = await NumberAsync(mount, "prune 75");
+        TestContext.Progress.WriteLine($"measured: {deleted} clips deleted on {mount} with the history {history}");
+        Assert.That(deleted, Is.InRange(3, 5));
 
-        await FillAsync(95);
-        Assert.That(await RunAsync(NfsMount, "prune 70 > /dev/null; record long $(($(free_mib) * 3 / 4))"), Is.Empty, "What is shown fits.");
+        await FillAsync(mount, 95);
+        Assert.That(await RunAsync(mount, "prune 70 > /dev/null; record long $(($(free_mib) * 3 / 4))"), Is.Empty, "What is shown fits.");
+
+        // The history protects what was replaced.
+        var gain = history == "on" ? Is.InRange(-48, 8) : Is.InRange(12, 28);
+        Assert.That(await NumberAsync(mount, "sleep 2; set -- clip*; gain truncate -s 0 $1; rm $1"), gain);
+        Assert.That(await NumberAsync(mount, "set -- clip*; gain mv $1 $2"), gain);
     }
 
     [Test]
-    public async Task A_recorder_shortens_the_history_with_an_alert_unless_it_is_excluded()
+    public async Task A_recorder_that_overwrites_its_clips_leaves_the_history_of_others_alone()
     {
         await _nasgate.ShellAsync(
             """
@@ -84,13 +84,10 @@ public sealed class RecorderTests
         Assert.That(await _nasgate.RequireAsync("history"), Does.Contain("; 0 B used only by history"));
         await _nasgate.RequireAsync("verify");
         Assert.That(await _nasgate.RequireAsync("deleted", "/"), Does.Contain("contract.txt"));
-        Assert.That(await _nasgate.RequireAsync("history"), Does.Not.Contain("shorter"));
 
         await RecordAsync(NfsMount, clips: 70);
-        Assert.That(await _nasgate.RequireAsync("history"), Does.Contain("shorter than 7 days"));
-        var events = "";
-        await Poll.UntilAsync(async () => (events = await _nasgate.RequireAsync("event", "list", "--json")).Contains("shorter"), Nasgate.StartMax);
-        Assert.That(events, Does.Contain("volume files is shorter than 7 days").And.Not.Contain("files is more than 90% full"));
+        Assert.That(await _nasgate.RequireAsync("history"), Does.Not.Contain("shorter").And.Not.Contain("no space"));
+        Assert.That(await RunAsync(NfsMount, "cat .snapshots/deleted/contract.txt"), Does.StartWith("signed"));
     }
 
     private async Task RecordAsync(string directory, int clips)
@@ -99,12 +96,12 @@ public sealed class RecorderTests
     }
 
     // What is written while the nodes report counts twice until their next report. So the files themselves must reach the mark.
-    private async Task FillAsync(int percent)
+    private async Task FillAsync(string mount, int percent)
     {
         const string excess = "echo $(($(df -m --output=used . | tail -1) - 20 * $(ls | grep -c clip)))";
-        for (var mark = percent % 20; mark <= percent; mark += 20) Assert.That(await RunAsync(NfsMount, $"fill {mark}"), Is.Empty);
+        for (var mark = percent % 20; mark <= percent; mark += 20) Assert.That(await RunAsync(mount, $"fill {mark}"), Is.Empty);
         var last = 0;
-        await Poll.UntilAsync(async () => Math.Abs(last = await NumberAsync(NfsMount, $"fill {percent}; {excess}")) < 8, Nasgate.StartMax);
+        await Poll.UntilAsync(async () => Math.Abs(last = await NumberAsync(mount, $"fill {percent}; {excess}")) < 8, Nasgate.StartMax);
         Assert.That(last, Is.InRange(-7, 7), "MiB that df shows as used beyond the clips");
     }
 

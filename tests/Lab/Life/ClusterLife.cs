@@ -33,7 +33,8 @@ internal sealed class ClusterLife : IDisposable
         Administrator = new Administrator(Site, seed);
         (_access, _backup) = (new AccessSteps(this), new BackupSteps(this));
         _steps = [.. new MemberSteps(this).All, .. new PowerSteps(this).All, .. new CopySteps(this).All, .. new DiskSteps(this).All,
-            .. new NetworkSteps(this).All, .. new VolumeSteps(this).All, .. new CloneSteps(this).All, .. new RowSteps(this).All, .. _access.All, .. _backup.All];
+            .. new NetworkSteps(this).All, .. new VolumeSteps(this).All, .. new CloneSteps(this).All, .. new FloodSteps(this).All,
+            .. new RowSteps(this).All, .. _access.All, .. _backup.All];
     }
 
     public Site Site { get; } = new();

@@ -11,5 +11,8 @@ public sealed class LifeMishapTests
     public Task A_running_image_is_cloned() => LifeFixture.FollowAsync("clone-under-writer");
 
     [Test]
+    public Task A_user_floods_the_history() => LifeFixture.FollowAsync("flood-history");
+
+    [Test]
     public Task A_site_goes_back_to_an_earlier_point() => LifeFixture.FollowAsync("go-back");
 }

@@ -5,6 +5,7 @@ using Gateway.Replication.Nodes;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Store.History;
 using Gateway.Replication.Tests.Links;
 using Microsoft.Extensions.Logging;
 
@@ -141,7 +142,7 @@ internal sealed class TestCluster : IAsyncDisposable
     {
         public override bool FreesSpace => true;
 
-        public override void Execute(MutationContext context) => context.Discard(slice, isInWindow);
+        public override void Execute(MutationContext context) => context.Discard(slice, isInWindow ? RetentionClass.Protected : RetentionClass.None);
     }
 }
 

@@ -17,6 +17,8 @@ internal static class HistoryRoutes
             .Does<Window>(EnableAsync),
         new Route("DELETE volumes/{volume}/history", Role.Administrator, "history off", "Disable history and free its space")
             .Does(call => call.Operations.History.SetAsync(call["volume"], null, call.Aborted)),
+        new Route("POST volumes/{volume}/history/release", Role.Administrator, "history release", "Let the present history give way")
+            .Does(call => call.Operations.History.ReleaseAsync(call["volume"], call.Aborted)),
         new Route("GET volumes/{volume}/exclusions", Role.Viewer, "history", "List the directories whose new files have no history")
             .Answers(ListExcludedAsync),
         new Route("PUT volumes/{volume}/exclusions?path", Role.Administrator, "history exclude", "Keep a directory out of the history")

@@ -69,7 +69,7 @@ internal static class RestoreRoutes
             changes.CountOf(RestoreChange.Changed), changes.CountOf(RestoreChange.Removed), changes.SplitFiles, [.. paths],
             changes.CountOf(RestoreChange.Moved), changes.Permissions,
             [.. changes.PermissionPaths.Select(Mask).Distinct()], changes.Skipped, gainers, losers,
-            [.. changes.ServedPaths.Select(Mask)]);
+            [.. changes.ServedPaths.Select(Mask)], changes.Dropped, [.. changes.DroppedPaths.Select(Mask).Distinct()]);
 
         string Mask(string path) => mask.Apply(call["volume"], path);
     }
@@ -126,10 +126,13 @@ internal sealed record Restored(long Files, DateTimeOffset At, DateTimeOffset Un
 /// </param>
 /// <param name="Losers">Users and groups who get less from the earlier permissions of some path.</param>
 /// <param name="ServedPaths">Directories that are removed or moved, with a share or an export at or below them.</param>
+/// <param name="Dropped">Files that are left as they are, because the history has dropped that version when space was short.</param>
+/// <param name="DroppedPaths">The first hundred of these.</param>
 internal sealed record RestoreDifference(
     DateTimeOffset At, bool Replaces, long Added, long Changed, long Removed, long SplitFiles, IReadOnlyList<RestoredPath> Paths,
     long Moved = 0, long Permissions = 0, IReadOnlyList<string>? PermissionPaths = null, long Skipped = 0,
-    IReadOnlyList<string>? Gainers = null, IReadOnlyList<string>? Losers = null, IReadOnlyList<string>? ServedPaths = null);
+    IReadOnlyList<string>? Gainers = null, IReadOnlyList<string>? Losers = null, IReadOnlyList<string>? ServedPaths = null,
+    long Dropped = 0, IReadOnlyList<string>? DroppedPaths = null);
 
 /// <param name="Change">What the restore does to the path.</param>
 internal sealed record RestoredPath(RestoreChange Change, string Path);

@@ -25,6 +25,14 @@ internal sealed class HistoryOperations(GatewayParts gateway)
         HistoryErrors.RequireChanged(volume, status);
     }
 
+    /// <summary>Lets all of the present history give way when space is short.</summary>
+    public async Task ReleaseAsync(string volume, CancellationToken cancellation)
+    {
+        var (tree, _) = await OwnedFiles.RequireAsync(gateway, volume, cancellation);
+        if (!tree.History!.IsKept) throw HistoryErrors.Disabled(volume);
+        HistoryErrors.RequireChanged(volume, await tree.History.ReleaseAsync());
+    }
+
     /// <summary>The files that were deleted from a directory, newest first. Checks no permissions.</summary>
     public async Task<IReadOnlyList<DeletedReport>> ListDeletedAsync(string volume, string path, CancellationToken cancellation)
     {
@@ -45,5 +53,6 @@ internal sealed class HistoryOperations(GatewayParts gateway)
     }
 
     private static DeletedReport ToReport(DeletedName one) => new(
-        Encoding.UTF8.GetString(one.Name.Span), one.Type == InodeType.Directory, one.Size, DateTimeOffset.FromUnixTimeSeconds(one.Second));
+        Encoding.UTF8.GetString(one.Name.Span), one.Type == InodeType.Directory, one.Size, DateTimeOffset.FromUnixTimeSeconds(one.Second),
+        one.IsDropped);
 }

@@ -338,7 +338,7 @@ public sealed class DataTests : TreeFixture
             : Tree.Names.RemoveAsync(Tree.Root, "f"u8, Root));
         Assert.That(Store.LiveSlices(), Is.Not.Empty, "One mutation frees only a part.");
 
-        await Tree.Attributes.GetStatisticsAsync(Tree.Root);
+        await Tree.Attributes.GetStatisticsAsync(Tree.Root, Caller.Root);
         Assert.That(Store.LiveSlices(), Is.Empty);
     }
 

@@ -232,14 +232,14 @@ public sealed class NamespaceTests : TreeFixture
     [Test]
     public async Task StatisticsCountInodesExactly()
     {
-        var before = (await Tree.Attributes.GetStatisticsAsync(Tree.Root)).Statistics;
+        var before = (await Tree.Attributes.GetStatisticsAsync(Tree.Root, Caller.Root)).Statistics;
         await CreateAsync(Tree.Root, "a");
         await MakeDirectoryAsync(Tree.Root, "b");
         await Tree.Names.LinkAsync(await FindAsync(Tree.Root, "a"), Tree.Root, "c"u8, Root);
-        var more = (await Tree.Attributes.GetStatisticsAsync(Tree.Root)).Statistics;
+        var more = (await Tree.Attributes.GetStatisticsAsync(Tree.Root, Caller.Root)).Statistics;
         await Tree.Names.RemoveAsync(Tree.Root, "a"u8, Root);
         await Tree.Names.RemoveAsync(Tree.Root, "c"u8, Root);
-        var less = (await Tree.Attributes.GetStatisticsAsync(Tree.Root)).Statistics;
+        var less = (await Tree.Attributes.GetStatisticsAsync(Tree.Root, Caller.Root)).Statistics;
 
         Assert.That(before.TotalInodes - before.FreeInodes, Is.EqualTo(1));
         Assert.That(more.TotalInodes - more.FreeInodes, Is.EqualTo(3));

@@ -66,7 +66,7 @@ public abstract partial class QuotaFixture
 
     protected async Task<long> CountInodesAsync()
     {
-        var counts = (await Tree.Attributes.GetStatisticsAsync(Tree.Root)).Statistics;
+        var counts = (await Tree.Attributes.GetStatisticsAsync(Tree.Root, Caller.Root)).Statistics;
         return counts.TotalInodes - counts.FreeInodes;
     }
 }

@@ -116,7 +116,7 @@ public sealed class QuotaTableTests : QuotaFixture
         await WriteAsync(await CreateAsync(_team, "beside"), 0, new byte[700]);
 
         Assert.That((await WriteAsync(await CreateAsync(inner, "f"), 0, new byte[301])).Status, Is.EqualTo(QuotaExceeded));
-        var space = Tree.Quotas.Narrow((await Tree.Attributes.GetStatisticsAsync(inner)).Statistics, inner, Alice);
+        var space = Tree.Quotas.Narrow((await Tree.Attributes.GetStatisticsAsync(inner, Caller.Root)).Statistics, inner, Alice);
         Assert.That((space.TotalBytes, space.FreeBytes, space.AvailableBytes), Is.EqualTo((800L, 300L, 50L)));
     }
 

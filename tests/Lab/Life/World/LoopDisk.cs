@@ -65,6 +65,8 @@ internal sealed partial class LoopDisk : IDisposable
     /// <summary>Another program takes all free space, until <see cref="Free"/>.</summary>
     public void Fill() => DiskFiller.Fill(Filler);
 
+    public void Fill(int mebibytesLeft) => DiskFiller.Leave(Filler, (long)mebibytesLeft << 20);
+
     public void Free() => File.Delete(Filler);
 
     /// <summary>Takes a snapshot of the running disk, as a hypervisor does.</summary>

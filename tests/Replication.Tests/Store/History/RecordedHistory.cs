@@ -2,6 +2,7 @@ using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Store.History;
 
 namespace Gateway.Replication.Tests.Store.History;
 
@@ -51,13 +52,13 @@ internal sealed class RecordedHistory
         });
     }
 
-    public async Task DeleteAsync(Volume volume, SliceRef slice)
+    public async Task DeleteAsync(Volume volume, SliceRef slice, RetentionClass retention = default)
     {
         _rows.Remove(KeyOf(slice));
         await volume.Execute(context =>
         {
             context.Delete(KeyOf(slice));
-            context.Discard(slice);
+            context.Discard(slice, retention);
         });
     }
 

@@ -1,0 +1,23 @@
+using Gateway.FileSystem.Authors;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Changes;
+
+/// <summary>A mutation that records its author for each inode that it changes.</summary>
+/// <param name="author">The default for work that finishes an earlier change.</param>
+internal abstract class AuthoredMutation(ChangeAuthors authors, Author author) : Mutation
+{
+    public sealed override Author Author => author;
+
+    /// <summary>The context of the present run. Null while the volume records no authors.</summary>
+    protected AuthoredChange? Authored { get; private set; }
+
+    public sealed override void Execute(MutationContext context)
+    {
+        Authored = authors.Change(context, author);
+        ExecuteAuthored(Authored ?? context);
+        Authored?.Record();
+    }
+
+    protected abstract void ExecuteAuthored(MutationContext context);
+}
