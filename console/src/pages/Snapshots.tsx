@@ -85,7 +85,7 @@ const keep = ({ name: volume, history }: Api["VolumeReport"]) =>
       days: {
         label: "Days",
         pattern: daysPattern,
-        value: history ? exactDays(history.windowSeconds) : 7,
+        value: history ? exactDays(history.windowSeconds) : 30,
         hint: "A number of days, or a duration such as 12h or 4w. 0 disables history.",
       },
     },

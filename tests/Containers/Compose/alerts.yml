@@ -112,6 +112,17 @@ tests:
         alertname: LittleRoom
         exp_alerts: [{exp_labels: {volume: files}, exp_annotations: {summary: "files is more than 90% full"}}]
       - {eval_time: 31m, alertname: LittleRoom}
+  - name: a writer is refused
+    interval: 5s
+    input_series:
+      - {series: 'nasgate_volume_history_refused_writers{volume="files",instance="a"}', values: '0x20 2x20'}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: WriterRefused}
+      - eval_time: 2m
+        alertname: WriterRefused
+        exp_alerts:
+          - exp_labels: {volume: files}
+            exp_annotations: {summary: "files refuses a writer to keep its history; nasgate alert list names the writer"}
   - name: the history gives way
     interval: 5s
     input_series:

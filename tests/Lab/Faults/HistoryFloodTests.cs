@@ -62,7 +62,7 @@ public sealed class HistoryFloodTests
 
         Assert.That(_eve.CanRead($".snapshots/{times[0]}/draft", Clip, 0));
         Assert.That(_eve.CanRead($".snapshots/{times[1]}/draft", Clip, 1), Is.False);
-        var (code, output) = await _nasgate.RunAsync("file", "get", "/draft", _directory["draft"], "--at", times[1]);
+        var (code, output) = await _nasgate.RunAsync("file", "get", "/draft", "--at", times[1]);
         Assert.That(code, Is.Not.Zero);
         Assert.That(output, Does.Contain("this version was dropped"));
         Assert.That(await _nasgate.RequireAsync("restore", "/draft", "--at", times[1]), Does.Contain("that version was dropped").And.Contain("  /draft"));

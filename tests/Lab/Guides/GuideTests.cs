@@ -228,6 +228,7 @@ public sealed class GuideTests
         Assert.That(await server.RunAsync("nasgate file get /projects/plan.txt"), Is.EqualTo("first\n"));
         Assert.That(await client.FailAsync("dd if=/proc/$(cat /run/reader)/fd/0 iflag=direct"), Does.Contain("Stale file handle"));
 
+        Assert.That(await server.RunAsync(page["release"]), Does.Contain("give way when space is short"));
         await server.RunAsync(page["schedule"]);
         Assert.That(await server.RunAsync("nasgate snapshot list --json"), Does.Not.Contain("monday"));
         Assert.That(page.Unused, Is.Empty);

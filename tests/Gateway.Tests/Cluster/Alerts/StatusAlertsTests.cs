@@ -188,6 +188,15 @@ public sealed class StatusAlertsTests
     public string? A_shortened_history_is_an_alert(bool isShortened) =>
         new StatusAlerts().Find(With(Up) with { History = new(7 * 86_400, default, 0, isShortened, 0, 0) }, default).SingleOrDefault()?.Summary;
 
+    [Test]
+    public void A_refused_writer_is_named_with_the_command_that_gives_the_history_up()
+    {
+        var history = new HistoryReport(86_400, default, 5, false, 0, 0, 5, ["eve at 10.0.0.9 over SMB"]);
+        var alert = new StatusAlerts().Find(With(Up) with { History = history }, default).Single();
+        Assert.That(alert.Summary, Is.EqualTo("Volume files has no more space for eve at 10.0.0.9 over SMB, to keep its history"));
+        Assert.That(alert.Advice, Does.EndWith("nasgate history release --volume files"));
+    }
+
     [TestCase(15, ExpectedResult = 0)]
     [TestCase(13, ExpectedResult = 1)]
     public int A_certificate_is_an_alert_in_its_last_two_weeks(int days) =>
