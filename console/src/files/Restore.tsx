@@ -67,7 +67,11 @@ function Changes({ of }: { of: Difference }) {
             <strong>Not restored, because that version was dropped when space was short: {count(of.dropped, "file")}.</strong> These stay as
             they are. Try an earlier time, a snapshot or a backup.
           </p>
-          <ul>{of.droppedPaths?.map((path) => <li>{plain(path)}</li>)}</ul>
+          <ul>
+            {of.droppedPaths?.map((path) => (
+              <li>{plain(path)}</li>
+            ))}
+          </ul>
         </>
       )}
       {of.splitFiles > 0 && <p>Hard links to names outside this path are broken for {count(of.splitFiles, "file")}.</p>}

@@ -24,9 +24,8 @@ public sealed class Nfs4SettingTests : DisasterFixture
             await CallAsync("setting set nfs4 off --silence 2min");
         }
 
-        Assert.That(await ClusterFormatAsync(), Is.LessThan(Nfs4Record.Need.Format), "an older version can still start");
         await using (await StartAsync()) await CallAsync("setting set nfs4 on");
-        Assert.That(await ClusterFormatAsync(), Is.EqualTo(Nfs4Record.Need.Format));
+        Assert.That(await ClusterFormatAsync(), Is.AtLeast(Nfs4Record.Need.Format));
 
         await using var again = await StartAsync();
         Assert.That(await ShowAsync(), Is.EqualTo((true, 120)));

@@ -117,6 +117,6 @@ public sealed class SpreadVolumeTests : DisasterFixture
         // A node that is slow for a moment is not counted.
         await Eventually.HoldsAsync(async () => (await CallAsync("status")).Contains("survives 1 node; its journal 1 (3 voters)", StringComparison.Ordinal));
         await AwaitAllCopiesAsync();
-        Assert.That(ControlText, Does.Match(@"format\W+4"), "Older versions refuse the directory.");
+        Assert.That(ControlText, Does.Match($@"format\W+{FormatNeed.Newest}"), "Older versions refuse the directory.");
     }
 }

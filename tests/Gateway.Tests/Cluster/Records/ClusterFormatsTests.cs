@@ -52,7 +52,7 @@ public sealed class ClusterFormatsTests
 
         var refusal = (await Assert.ThrowsAsync<OperationException>(() => formats.RequireAsync(Newest, default)))!;
         Assert.That(refusal.Code, Is.EqualTo(ErrorCode.Conflict));
-        Assert.That(refusal.Message, Is.EqualTo("the feature needs Nasgate 0.10, but gateway a (stopped) has an older version"));
+        Assert.That(refusal.Message, Is.EqualTo($"the feature needs Nasgate 0.{FormatNeed.Newest}, but gateway a (stopped) has an older version"));
         Assert.That(refusal.Hint, Does.Contain("nasgate gateway remove a"));
         Assert.That(await formats.TryRaiseAsync(Control, Newest, default), Is.False);
         Assert.That(await ClusterFormatAsync(), Is.EqualTo(1), "the older gateway may still start");

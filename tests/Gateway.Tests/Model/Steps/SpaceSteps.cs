@@ -3,7 +3,7 @@ using Gateway.Tests.Model.Rules;
 
 namespace Gateway.Tests.Model.Steps;
 
-/// <summary>Fills the disk. All room comes back to writers, except that of content which a file or a snapshot still has.</summary>
+/// <summary>Fills the disk. After a release all room comes back to writers, except that of content which a file or a snapshot still has.</summary>
 internal sealed class SpaceSteps(World world, Changes changes, HistorySteps history)
 {
     /// <summary>Two such files do not fit together.</summary>
@@ -37,6 +37,9 @@ internal sealed class SpaceSteps(World world, Changes changes, HistorySteps hist
         // No snapshot goes, or those that hold the content, or all.
         var goes = world.Random.Pick<Predicate<HistoryTree>>([_ => false, past => LargeIn(past.Tree).Any(), _ => true])!;
         foreach (var snapshot in world.Past.FindAll(past => past.IsSnapshot && goes(past))) history.Delete(snapshot);
+
+        world.Report.Step("release the history");
+        world.Gateway.Api.Ask($"POST {ApiSession.Volume}/history/release");
     }
 
     /// <summary>Clients are told the room that the model says.</summary>

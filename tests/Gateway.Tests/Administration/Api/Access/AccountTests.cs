@@ -73,7 +73,7 @@ public sealed class AccountTests : CommandFixture
 
         var (_, enrolled) = await EnrolAsync(await LogOnAsync("clerk"));
         Assert.That((await StatusAsync("GET settings", null, enrolled), await StatusAsync("GET session", null, clerk)), Is.EqualTo((200, 401)));
-        Assert.That(File.ReadAllText(Path.Combine(ClusterControl.DirectoryIn(Options.Process.DataDirectory), "control.json")), Does.Match(@"format\W+5"));
+        Assert.That(File.ReadAllText(Path.Combine(ClusterControl.DirectoryIn(Options.Process.DataDirectory), "control.json")), Does.Match($@"format\W+{FormatNeed.Newest}"));
     }
 
     [Test]
