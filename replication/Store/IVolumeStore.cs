@@ -156,6 +156,12 @@ public abstract class Mutation
     /// <summary>Who asks for the change. On full nodes, it may wait for the history that gives way only to this author.</summary>
     public virtual Author Author => default;
 
+    /// <summary>What the change counts as against the reserve for other authors; 0 if it was admitted before, or is the server's.</summary>
+    public virtual int ChargedBytes => 0;
+
+    /// <summary>Its author must leave the rest of the space to others. It must behave as on full nodes.</summary>
+    public bool IsOverReserve { get; internal set; }
+
     /// <summary>
     /// Checks everything, and changes rows only when it will succeed. Runs on the sequencer, so it must not block, wait or keep the
     /// context. Results go into the mutation's own fields. An exception stops the volume.

@@ -60,7 +60,8 @@ internal sealed class HistoryCommands(Verbs verbs)
         var kept = DurationText.Format(TimeSpan.FromSeconds(history.WindowSeconds));
         console.Print(
             $"{volume.Name}: every second since {history.Since:u}, for {kept}; {StatusTables.Size(history.Bytes)} used only by history");
-        if (history.ProtectedBytes > 0) console.Print($"  {StatusTables.Size(history.ProtectedBytes)} of that is protected from a shortage");
+        if (history.ProtectedBytes > 0)
+            console.Print($"  {StatusTables.Size(history.ProtectedBytes)} of that is protected from a shortage");
         foreach (var writer in history.RefusedWriters ?? []) console.Print($"  [yellow]no space[/] for {PlainText.Of(writer)}");
         if (history.IsShortened) console.Print($"  [yellow]shorter than {kept}[/], because the nodes were nearly full");
         foreach (var path in excluded) console.Print($"  excluded: {PlainText.Of(path)}");

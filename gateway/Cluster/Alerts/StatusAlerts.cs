@@ -87,6 +87,9 @@ internal sealed class StatusAlerts
                 volume.Name, $"Volume {volume.Name} is more than 90% full",
                 volume.Layout?.LimitingHosts is [_, ..] hosts
                     ? $"Delete files or snapshots, or give {string.Join(" and ", hosts)} a spinning disk. Run there: nasgate disk add PATH"
+                    : volume.History is { ProtectedBytes: > 0 }
+                    ? "Add a node: nasgate node add NEW --for space. Or delete files or snapshots, and then give up the history of the "
+                        + $"last three days: nasgate history release --volume {volume.Name}"
                     : "Delete files or snapshots, or add a node: nasgate node add NEW --for space");
         }
 

@@ -40,8 +40,8 @@ internal static class AuthorRows
     public static Author? Find(IRowReader rows, ulong id)
     {
         if (!rows.TryGet(RowKeys.One(RowKeys.AuthorPrefix, id), out var row)) return null;
-        return row.Length > 5 && row[0] == Version && Encoding.UTF8.GetString(row[5..]).Split('\0', 3) is [var protocol, var at, var account]
-            ? new Author(id, protocol, account.Length == 0 ? null : account, BinaryPrimitives.ReadUInt32LittleEndian(row[1..]), at)
+        return row.Length > 5 && row[0] == Version && Encoding.UTF8.GetString(row[5..]).Split('\0', 3) is [var protocol, var at, var name]
+            ? new Author(id, protocol, name.Length == 0 ? null : name, BinaryPrimitives.ReadUInt32LittleEndian(row[1..]), at)
             : throw new InvalidDataException("The row of an author is malformed.");
     }
 

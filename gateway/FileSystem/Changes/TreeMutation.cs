@@ -57,6 +57,9 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
     public sealed override bool NeedsSpace => !Frees;
 
+    // A new file takes about so much in the journal, two checkpoints and the history.
+    public sealed override int ChargedBytes => caller.Origin is null ? 0 : 2048;
+
     /// <summary>The change is allowed when the nodes are full.</summary>
     protected virtual bool Frees => false;
 
@@ -79,7 +82,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
             return;
         }
 
-        Result = context.IsFull && !Frees ? new ChangeResult { Status = FileStatus.NoSpace } : Change(context);
+        Result = (context.IsFull || IsOverReserve) && !Frees ? new ChangeResult { Status = FileStatus.NoSpace } : Change(context);
         if (Subject is { } subject) AuditEvent = volume.Audit.Describe(context, subject, caller, Result.Status);
         if (reply is ISelfRecording own)
         {

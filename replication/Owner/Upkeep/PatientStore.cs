@@ -120,7 +120,8 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     public ValueTask<StoreOutcome> AdmitWriteAsync(Author author, long bytes, long bufferedBytes, CancellationToken cancellation = default)
     {
         var space = store.Space;
-        if (space.AvailableBytes - bufferedBytes - bytes < space.LowBytes) return AdmitShortAsync(author, bytes, bufferedBytes, cancellation);
+        if (space.AvailableBytes - bufferedBytes - bytes < space.LowBytes)
+            return AdmitShortAsync(author, bytes, bufferedBytes, cancellation);
 
         Reserve.EndShortage();
         Reserve.NoteWritten(author.Id, bytes, isShort: false);
@@ -232,6 +233,15 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<StoreOutcome> ExecuteLaterAsync(Mutation mutation, CancellationToken cancellation)
     {
+        if (mutation.ChargedBytes > 0 && Protected.ReserveFor(mutation.Author.Id, store.Space) > 0)
+        {
+            // A refused change still runs, because a request that is sent again must get the reply of its first run.
+            var admitted = await AdmitShortAsync(mutation.Author, mutation.ChargedBytes, 0, cancellation);
+            mutation.IsOverReserve = admitted == StoreOutcome.NoSpace;
+            if (admitted == StoreOutcome.Unavailable) return admitted;
+            if (mutation.IsOverReserve) return await store.ExecuteAsync(mutation, cancellation);
+        }
+
         var wait = BeginWait(mutation.Author.Id);
         while (true)
         {

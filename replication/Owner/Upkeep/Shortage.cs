@@ -47,7 +47,7 @@ internal readonly record struct Shortage(ContentSpace Space, long HistoryBytes, 
     /// <param name="mayCome">Space that was given up is on its way.</param>
     public bool CanGive(bool mayCome) => !IsLow || mayCome || CanHelp && HistoryBytes >= FreedSpace.UsefulBytes;
 
-    /// <summary>How much of its own scratch files must go for the change that waits. None goes if that is not needed, or not enough.</summary>
+    /// <summary>How much of its author's scratch files must go for the change that waits; 0 if they would not be enough.</summary>
     public long FindOwnBytes(long scratchBytes)
     {
         var missing = WantedBytes - Space.AvailableBytes - ComingBytes - HistoryBytes;

@@ -67,6 +67,16 @@ public sealed class ProtectedHistoryTests
     }
 
     [Test]
+    public async Task The_reserve_is_kept_from_changes_of_names_too()
+    {
+        await DeleteAsync(6, RetentionClass.Protected);
+        await FillAsync(Eve);
+        Creation[] changes = [new(Eve), new(Ann)];
+        foreach (var change in changes) await EndAsync(() => _writers.ExecuteAsync(change));
+        Assert.That(changes.Select(change => change.WasRefused), Is.EqualTo([true, false]));
+    }
+
+    [Test]
     public async Task Without_a_protected_history_one_writer_can_use_all_space_and_is_not_named()
     {
         Assert.That(await FillAsync(Eve), Is.EqualTo(Slices));
@@ -253,18 +263,21 @@ public sealed class ProtectedHistoryTests
         return slices;
     }
 
-    // The look comes only when the writer has asked for one or has ended, so the outcome does not depend on the speed of threads.
-    private async Task<StoreOutcome> AdmitAsync(Author author, int slices = 1)
+    private Task<StoreOutcome> AdmitAsync(Author author, int slices = 1) => EndAsync(() => _writers.AdmitWriteAsync(author, (long)slices * Slice, 0));
+
+    // Time passes only while the change waits for a timer, so the outcome does not depend on the speed of threads.
+    private async Task<StoreOutcome> EndAsync(Func<ValueTask<StoreOutcome>> begin)
     {
-        var admitted = _writers.AdmitWriteAsync(author, (long)slices * Slice, 0).AsTask();
-        while (!admitted.IsCompleted)
+        var timers = _time.Timers;
+        var change = begin().AsTask();
+        for (; !change.IsCompleted; await Task.Yield())
         {
-            if (_writers.Wanted.IsCompleted) await LookAsync(TimeSpan.FromMilliseconds(500));
-            else _time.Advance(TimeSpan.FromMilliseconds(1));
-            await Task.Yield();
+            if (_time.Timers <= timers) continue;
+            await LookAsync(TimeSpan.Zero);
+            _time.Advance(TimeSpan.FromMilliseconds(500));
         }
 
-        return await admitted;
+        return await change;
     }
 
     private async Task<StoreOutcome> WriteAsync(Author author)
@@ -281,5 +294,16 @@ public sealed class ProtectedHistoryTests
         var before = _filled;
         while (await WriteAsync(author) == StoreOutcome.Ok) Assert.That(_filled, Is.AtMost(Slices));
         return _filled - before;
+    }
+
+    private sealed class Creation(Author author) : Mutation
+    {
+        public override Author Author => author;
+
+        public override int ChargedBytes => 2048;
+
+        public bool? WasRefused { get; private set; }
+
+        public override void Execute(MutationContext context) => WasRefused = IsOverReserve;
     }
 }
