@@ -79,7 +79,8 @@ public sealed class VolumeSeed(Guid volume, IRowStore rows, TimeProvider time)
             : new DiskException(DiskFault.Full, "The nodes cannot store the metadata: their disk is full, or has failed.");
     }
 
-    // Also if a snapshot refers to them. No node would ever have them, so the volume would never count as whole.
+    // Also if a snapshot refers to them. No node would ever have them, so the volume would never count as whole. As dropped
+    // versions, they are listed by a restore instead of ending it.
     private static async Task FreeAsync(VolumeStore store, Predicate<SliceRef> isLeftOut, CancellationToken cancellation)
     {
         for (byte[]? next = [.. DeadSlice.KeyPrefix]; next is not null;)
@@ -96,7 +97,7 @@ public sealed class VolumeSeed(Guid volume, IRowStore rows, TimeProvider time)
                 }
             }
 
-            Require(store, await store.ExecuteAsync(new FreeHistory(found), cancellation) == StoreOutcome.Ok);
+            Require(store, await store.ExecuteAsync(new DropSlices(found), cancellation) == StoreOutcome.Ok);
         }
     }
 

@@ -38,7 +38,8 @@ internal sealed class LeftOutFiles(BackupSlices slices, TimeProvider time)
         // Large files give their slices up in steps.
         while (FindUnreclaimed(store) is { } number)
         {
-            if (await store.ExecuteAsync(new ReclaimMutation(number), cancellation) != StoreOutcome.Ok) return false;
+            if (await store.ExecuteAsync(new ReclaimMutation(tree.Mutations.Volume.Authors, number), cancellation) != StoreOutcome.Ok)
+                return false;
         }
 
         return true;

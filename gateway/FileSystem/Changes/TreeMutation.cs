@@ -9,7 +9,9 @@ namespace Gateway.FileSystem.Changes;
 /// <summary>
 /// A change of names or attributes. With a <see cref="RecordedReply"/> it takes effect only once.
 /// </summary>
-internal abstract class TreeMutation(VolumeContext volume, Caller caller, RecordedReply? reply) : Mutation
+/// <param name="finishes">It only finishes an earlier change, whose author stays the last one.</param>
+internal abstract class TreeMutation(VolumeContext volume, Caller caller, RecordedReply? reply, bool finishes = false)
+    : AuthoredMutation(volume.Authors, finishes ? default : volume.Authors.Of(caller))
 {
     private List<ulong>? _destroyed;
     private List<InodeId>? _keptOpen;
@@ -55,6 +57,9 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
     public sealed override bool NeedsSpace => !Frees;
 
+    // A new file takes about so much in the journal, two checkpoints and the history.
+    public sealed override int ChargedBytes => caller.Origin is null ? 0 : 2048;
+
     /// <summary>The change is allowed when the nodes are full.</summary>
     protected virtual bool Frees => false;
 
@@ -69,7 +74,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     /// <summary>False when another mutation completes the request and records the reply.</summary>
     protected virtual bool Records => true;
 
-    public sealed override void Execute(MutationContext context)
+    protected sealed override void ExecuteAuthored(MutationContext context)
     {
         if (reply is not (null or ISelfRecording) && volume.Replies.TryReplay(context, reply, out var answer))
         {
@@ -77,7 +82,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
             return;
         }
 
-        Result = context.IsFull && !Frees ? new ChangeResult { Status = FileStatus.NoSpace } : Change(context);
+        Result = (context.IsFull || IsOverReserve) && !Frees ? new ChangeResult { Status = FileStatus.NoSpace } : Change(context);
         if (Subject is { } subject) AuditEvent = volume.Audit.Describe(context, subject, caller, Result.Status);
         if (reply is ISelfRecording own)
         {
@@ -153,8 +158,10 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     /// </summary>
     /// <param name="directory">With <paramref name="name"/>, the link.</param>
     /// <param name="isReplaced">Another inode gets the name.</param>
+    /// <param name="successor">That inode, if a client has renamed it; otherwise 0.</param>
     protected void DropLink(
-        MutationContext context, ulong number, ref Inode inode, ulong directory, ReadOnlySpan<byte> name, bool isReplaced)
+        MutationContext context, ulong number, ref Inode inode, ulong directory, ReadOnlySpan<byte> name, bool isReplaced,
+        ulong successor = 0)
     {
         var id = new InodeId(number, inode.Generation);
         if (isReplaced || !caller.IsTrusted) Unlinked = id;
@@ -168,6 +175,8 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         }
 
         SaveTombstone(context, number, inode, directory, name, isReplaced);
+        if (isReplaced || caller.Origin is null) Authored?.NoteReplaced(number, successor);
+        else Authored?.NoteDeleted(number, inode);
         if (!TryBeginRemoval(id))
         {
             inode.Touch(context.ClockNanoseconds);

@@ -48,6 +48,16 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     public bool IsAbsent(ulong source, InodeVersion then, PresentInode? present) =>
         Exclusions.Gaps?.Lacks(source, then.Inode) == true && !(present?.Number == source && HasContentOf(present, source, then));
 
+    /// <inheritdoc cref="DroppedVersions"/>
+    public bool WasDropped(ulong file)
+    {
+        // The slices of a backup are its own, whatever the history has done with those of the same ids.
+        if (backup is not null) return false;
+
+        using var rows = store.OpenSnapshot();
+        return DroppedVersions.Contains(rows, past, file);
+    }
+
     public PresentInode? Find(ulong number)
     {
         using var rows = store.OpenSnapshot();

@@ -64,6 +64,9 @@ internal sealed class FileServer(
     /// <inheritdoc cref="FileTreeOptions.Allows"/>
     public Func<FormatNeed, bool> Allows { private get; init; } = _ => true;
 
+    /// <inheritdoc cref="FileTreeOptions.TryRaiseFormatAsync"/>
+    public Func<FormatNeed, CancellationToken, Task<bool>> TryRaiseFormatAsync { private get; init; } = (_, _) => Task.FromResult(true);
+
     /// <summary>Opens the point from which a restore into the named volume was interrupted.</summary>
     public Func<string, BackupOrigin, CancellationToken, Task<IBackedUpFiles>>? ReopenBackup { private get; set; }
 
@@ -385,6 +388,7 @@ internal sealed class FileServer(
         var treeOptions = new FileTreeOptions
         {
             Allows = Allows,
+            TryRaiseFormatAsync = TryRaiseFormatAsync,
             AddLoop = work => Loops.Add($"{work} in volume {volume}", _logger),
             RootOwner = Roots is not null && FileTree.IsNew(store) ? await Roots.FindOwnerAsync(volume, cancellation) : 0,
         };
