@@ -10,9 +10,12 @@ internal sealed class NfsUser(LabNetwork network, string server, uint uid) : IDi
 {
     public const int BlockBytes = 1 << 20;
 
+    /// <summary>The server would answer a repeated id with its recorded reply.</summary>
+    private static uint _firstXid = 0xF000_0000;
+
     private readonly NfsShare _share = network.Enter(() => NfsShare.Mount(
-        new IPEndPoint(IPAddress.Parse(server), Nasgate.NfsPort), Nasgate.NfsPort, "/files", (uint)Random.Shared.Next(), RpcCredentials.Sys(uid, uid, [], "user"),
-        TimeSpan.FromSeconds(60)));
+        new IPEndPoint(IPAddress.Parse(server), Nasgate.NfsPort), Nasgate.NfsPort, "/files", Interlocked.Add(ref _firstXid, 1 << 20),
+        RpcCredentials.Sys(uid, uid, [], "user"), TimeSpan.FromSeconds(60)));
 
     /// <summary>What <c>df</c> shows to this user.</summary>
     public int AvailableMebibytes => (int)(_share.GetStatistics().AvailableBytes / BlockBytes);

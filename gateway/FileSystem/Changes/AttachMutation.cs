@@ -10,7 +10,7 @@ namespace Gateway.FileSystem.Changes;
 /// rows. A write over very many extents takes several bounded runs.
 /// </summary>
 internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentList fragments, Author author)
-    : AuthoredMutation(volume.Authors, author)
+    : ContentMutation(volume.Authors, author)
 {
     private const int InlineRowBytesMax = 32 << 10;
 
@@ -59,7 +59,7 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
 
     public InodeChange File { get; private set; }
 
-    protected override void ExecuteAuthored(MutationContext context)
+    protected override void Run(MutationContext context)
     {
         MustReclaim = false;
         Status = FileStatus.Ok;

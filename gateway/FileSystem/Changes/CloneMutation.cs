@@ -12,7 +12,7 @@ namespace Gateway.FileSystem.Changes;
 /// <remarks>The caller holds both files, and has reserved the quota and found the space for all runs.</remarks>
 internal sealed class CloneMutation(
     ChangeAuthors authors, Caller caller, InodeId source, long offset, InodeId target, long targetOffset, long length)
-    : AuthoredMutation(authors, authors.Of(caller))
+    : ContentMutation(authors, authors.Of(caller))
 {
     /// <summary>Extents copied by one mutation. Each may have 32 KiB of inline bytes.</summary>
     private const int ExtentsMax = 512;
@@ -43,7 +43,7 @@ internal sealed class CloneMutation(
     /// <summary>True when the space of an earlier truncation of the target must be freed first.</summary>
     public bool MustReclaim { get; private set; }
 
-    protected override void ExecuteAuthored(MutationContext context)
+    protected override void Run(MutationContext context)
     {
         MustReclaim = false;
         Status = Load(context, out var to);

@@ -9,7 +9,7 @@ namespace Gateway.FileSystem.Changes;
 /// Frees a bounded part of what a removed or truncated file left behind: extents, then locks. An <c>X</c> row lists the file until all is
 /// freed, so that the work continues after a restart.
 /// </summary>
-internal sealed class ReclaimMutation(ChangeAuthors authors, ulong number) : AuthoredMutation(authors, default)
+internal sealed class ReclaimMutation(ChangeAuthors authors, ulong number) : ContentMutation(authors, default)
 {
     /// <summary>A remove or truncate of up to this many extents frees them at once.</summary>
     public const int ExtentsAtOnceMax = 256;
@@ -27,7 +27,7 @@ internal sealed class ReclaimMutation(ChangeAuthors authors, ulong number) : Aut
         context.Put(RowKeys.One(key, RowKeys.ReclaimPrefix, number), [1]);
     }
 
-    protected override void ExecuteAuthored(MutationContext context)
+    protected override void Run(MutationContext context)
     {
         var lives = InodeRows.TryGet(context, number, out var inode);
         var from = lives ? inode.Size : 0;

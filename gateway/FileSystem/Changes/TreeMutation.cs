@@ -1,4 +1,5 @@
 using Gateway.FileSystem.Audit;
+using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
@@ -10,8 +11,7 @@ namespace Gateway.FileSystem.Changes;
 /// A change of names or attributes. With a <see cref="RecordedReply"/> it takes effect only once.
 /// </summary>
 /// <param name="finishes">It only finishes an earlier change, whose author stays the last one.</param>
-internal abstract class TreeMutation(VolumeContext volume, Caller caller, RecordedReply? reply, bool finishes = false)
-    : AuthoredMutation(volume.Authors, finishes ? default : volume.Authors.Of(caller))
+internal abstract class TreeMutation(VolumeContext volume, Caller caller, RecordedReply? reply, bool finishes = false) : Mutation
 {
     private List<ulong>? _destroyed;
     private List<InodeId>? _keptOpen;
@@ -22,6 +22,8 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     public ChangeResult Result { get; private set; } = null!;
 
     public Caller Caller => caller;
+
+    public sealed override Author Author { get; } = finishes ? default : volume.Authors.Of(caller);
 
     public RecordedReply? Reply => reply;
 
@@ -68,13 +70,16 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
     protected VolumeContext Volume => volume;
 
+    /// <inheritdoc cref="ContentMutation.Authored"/>
+    protected AuthoredChange? Authored { get; private set; }
+
     /// <summary>True when the client has frozen the change time that SMB clients see.</summary>
     protected bool KeepsDeclared => caller.KeepsDeclared;
 
     /// <summary>False when another mutation completes the request and records the reply.</summary>
     protected virtual bool Records => true;
 
-    protected sealed override void ExecuteAuthored(MutationContext context)
+    public sealed override void Execute(MutationContext context)
     {
         if (reply is not (null or ISelfRecording) && volume.Replies.TryReplay(context, reply, out var answer))
         {
@@ -105,7 +110,10 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     {
         if (volume.Notices.IsWanted) SequenceNumber = volume.Notices.TakeSequenceNumber();
         EraseOpen?.Invoke(context);
-        return Run(context);
+        Authored = volume.Authors.Change(context, Author);
+        var result = Run(Authored ?? context);
+        Authored?.Record();
+        return result;
     }
 
     protected virtual ValueTask YieldAsync(IOpenFiles opens, CancellationToken cancellation) => ValueTask.CompletedTask;

@@ -6,7 +6,7 @@ namespace Gateway.FileSystem.Changes;
 
 /// <summary>Makes a range of a file a hole. Each run continues where the last one ended, up to the limit of one mutation.</summary>
 internal sealed class ZeroMutation(ChangeAuthors authors, Caller caller, InodeId id, long start, long end)
-    : AuthoredMutation(authors, authors.Of(caller))
+    : ContentMutation(authors, authors.Of(caller))
 {
     private long _next = start;
 
@@ -21,7 +21,7 @@ internal sealed class ZeroMutation(ChangeAuthors authors, Caller caller, InodeId
 
     public bool Done { get; private set; }
 
-    protected override void ExecuteAuthored(MutationContext context)
+    protected override void Run(MutationContext context)
     {
         Status = FileStatus.Stale;
         Done = true;

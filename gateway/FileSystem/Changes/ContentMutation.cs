@@ -3,9 +3,9 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
 
-/// <summary>A mutation that records its author for each inode that it changes.</summary>
+/// <summary>A change of the content of a file. It records its author.</summary>
 /// <param name="author">The default for work that finishes an earlier change.</param>
-internal abstract class AuthoredMutation(ChangeAuthors authors, Author author) : Mutation
+internal abstract class ContentMutation(ChangeAuthors authors, Author author) : Mutation
 {
     public sealed override Author Author => author;
 
@@ -15,9 +15,9 @@ internal abstract class AuthoredMutation(ChangeAuthors authors, Author author) :
     public sealed override void Execute(MutationContext context)
     {
         Authored = authors.Change(context, author);
-        ExecuteAuthored(Authored ?? context);
+        Run(Authored ?? context);
         Authored?.Record();
     }
 
-    protected abstract void ExecuteAuthored(MutationContext context);
+    protected abstract void Run(MutationContext context);
 }
