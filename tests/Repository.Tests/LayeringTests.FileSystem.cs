@@ -4,7 +4,7 @@ public sealed partial class LayeringTests
 {
     private static readonly FolderOrder FileSystemOrder = new(
         "gateway/FileSystem", "Gateway.FileSystem",
-        FolderOrder.Root, "Security", "Tables", "Access", "Audit", "Buffers", "Notices", "Locks", "Quotas", "Changes", "Data", "Names",
+        FolderOrder.Root, "Security", "Tables", "Access", "Audit", "Authors", "Buffers", "Notices", "Locks", "Quotas", "Changes", "Data", "Names",
         "Watches", "Services", "Opens", "History", "Jobs", "Restores", "Grants", "Claims", "Trees");
 
     [Test]

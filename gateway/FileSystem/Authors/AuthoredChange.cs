@@ -10,7 +10,8 @@ namespace Gateway.FileSystem.Authors;
 /// the row of its inode. So watching these rows finds all that the author has changed. Sequencer only.
 /// </summary>
 /// <param name="author">The default for work that finishes an earlier change. It records nothing.</param>
-internal sealed class AuthoredChange(MutationContext rows, Author author, SaveBursts bursts, RecentReads reads) : ForwardingContext(rows)
+internal sealed class AuthoredChange(MutationContext rows, Author author, SaveBursts bursts, RecentReads reads)
+    : ForwardingContext(rows), IContentFates
 {
     private readonly List<ulong> _changed = [];
 

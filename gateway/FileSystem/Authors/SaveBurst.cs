@@ -1,9 +1,10 @@
+using Gateway.FileSystem.Tables;
 using Gateway.Replication.Slices;
 
 namespace Gateway.FileSystem.Authors;
 
 /// <summary>The slices that one author has written to one file without a pause. No other file has used them.</summary>
-internal sealed class SaveBurst(ulong author)
+internal sealed class SaveBurst(ulong author) : ISaveBurst
 {
     /// <summary>The value is true if the slice has replaced other content. The first version of any bytes is never given up.</summary>
     private readonly Dictionary<SliceId, bool> _slices = [];
@@ -38,6 +39,5 @@ internal sealed class SaveBurst(ulong author)
         BeganAt = Math.Min(BeganAt, replaced?.BeganAt ?? BeganAt);
     }
 
-    /// <summary>Call when a slice of the file has lost its last reference. True if it was a version between two others.</summary>
     public bool Remove(SliceId slice) => _slices.Remove(slice, out var hasReplaced) && hasReplaced;
 }

@@ -1,4 +1,3 @@
-using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Gateway.FileSystem.Authors;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
