@@ -125,7 +125,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
         foreach (var flooder in _bytes.Protection.Flooders.OrderByDescending(_bytes.ScratchOf))
             left -= await DropAsync(RetentionClass.ScratchOf(flooder), left);
         foreach (var (author, bytes) in Writers?.TakeWaiting() ?? [])
-            await DropAsync(RetentionClass.ScratchOf(author), FindShortage(bytes)?.FindOwnBytes(_bytes.OwnOf(author)) ?? 0);
+            await DropAsync(RetentionClass.ScratchOf(author), FindShortage(bytes)?.ScratchBytes ?? 0);
     }
 
     private async Task FollowProtectionAsync()
@@ -210,12 +210,12 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
 
         // The history is not the cause while a witness limits the volume.
         var isCause = shortage?.Space is { } space && space.AvailableBytes <= space.LimitBytes;
-        Writers?.Protected = isCause ? new ProtectedHistory(_bytes, _oldValueBytes) : ProtectedHistory.None;
         Writers?.Tell(
             isKept: mayCome || FindHistory() is not null,
             canGive: shortage?.CanGive(mayCome) ?? true,
             historyBytes: shortage?.GainBytes ?? 0,
-            limitBytes: shortage?.Space.LimitBytes ?? long.MaxValue);
+            limitBytes: shortage?.Space.LimitBytes ?? long.MaxValue,
+            held: isCause ? new ProtectedHistory(_bytes, _oldValueBytes) : null);
     }
 
     private void Count()

@@ -28,12 +28,14 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     /// <summary>The nodes report their space once a second.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>What was written while the nodes reported their space counts twice until their next report.</summary>
+    private static readonly TimeSpan ReportsMax = TimeSpan.FromSeconds(3);
+
     /// <summary>By author: the bytes that it waits for.</summary>
     private readonly ConcurrentDictionary<ulong, long> _waiting = [];
-    private volatile ProtectedHistory _protected = ProtectedHistory.None;
+    private volatile Offer _offer = new(CanGive: false, ProtectedHistory.None);
     private volatile TaskCompletionSource _wanted = New();
     private volatile bool _isKept;
-    private volatile bool _canGive;
     private long _begunLook;
     private long _toldLook;
     private long _neededLook;
@@ -48,13 +50,6 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     public SpaceForecast? Forecast { get; init; }
 
     public WriterReserve Reserve { get; } = new();
-
-    /// <summary>To be set after the history was scanned.</summary>
-    public ProtectedHistory Protected
-    {
-        get => _protected;
-        set => _protected = value;
-    }
 
     public ulong Epoch => store.Epoch;
 
@@ -79,6 +74,8 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     /// <summary>Completes when a change waits for space, and when the window has changed or a moment has lost its name.</summary>
     public Task Wanted => _wanted.Task;
 
+    private ProtectedHistory Protected => _offer.Protected;
+
     /// <summary>Something may have been deleted since the history was scanned. Then a refusal needs the next scan.</summary>
     private long NeededLook => Volatile.Read(ref _neededLook);
 
@@ -91,7 +88,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         return Interlocked.Exchange(ref _wantedBytes, 0);
     }
 
-    /// <summary>The authors that have waited since the last call, with the bytes that they waited for.</summary>
+    /// <summary>The bytes that authors have waited for since the last call, if their scratch files would make the space.</summary>
     public List<KeyValuePair<ulong, long>> TakeWaiting() => [.. _waiting.Where(_waiting.TryRemove)];
 
     /// <summary>The authors that were refused because the history is protected, and that still have hardly any space.</summary>
@@ -106,16 +103,17 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     /// <param name="canGive">False if nothing is left that the history could give up.</param>
     /// <param name="historyBytes">How much more could be written without the history.</param>
     /// <param name="limitBytes">See <see cref="ContentSpace.LimitBytes"/>.</param>
-    public void Tell(bool isKept, bool canGive, long historyBytes, long limitBytes = long.MaxValue)
+    /// <param name="held">Null if the history holds nothing back.</param>
+    public void Tell(bool isKept, bool canGive, long historyBytes, long limitBytes = long.MaxValue, ProtectedHistory? held = null)
     {
         Volatile.Write(ref _limitBytes, limitBytes);
         Volatile.Write(ref _historyBytes, historyBytes);
-        (_isKept, _canGive) = (isKept, canGive);
+        (_isKept, _offer) = (isKept, new Offer(canGive, held ?? ProtectedHistory.None));
         Volatile.Write(ref _toldLook, Volatile.Read(ref _begunLook));
     }
 
     public ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation = default) =>
-        store.Space.AvailableBytes >= bytes ? ValueTask.FromResult(StoreOutcome.Ok) : FreeSpaceAsync(bytes, 0, cancellation);
+        store.Space.AvailableBytes >= bytes ? ValueTask.FromResult(StoreOutcome.Ok) : FreeSpaceAsync(bytes, BeginWait(0), cancellation);
 
     public ValueTask<StoreOutcome> AdmitWriteAsync(Author author, long bytes, long bufferedBytes, CancellationToken cancellation = default)
     {
@@ -189,17 +187,25 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         return new StoreSpace(space.TotalBytes - kept, space.FreeBytes - kept, space.AvailableBytes - kept);
     }
 
-    private Wait BeginWait(ulong author) => new(author, NeededLook, time.GetTimestamp());
+    private Wait BeginWait(ulong author, long bufferedBytes = 0) => new(author, bufferedBytes, NeededLook, time.GetTimestamp());
 
     // A change without an author is most likely that of the heaviest writer, such as the slice of a write that was admitted.
     private ulong AuthorOf(Wait wait) => wait.Author != 0 ? wait.Author : Reserve.Heaviest;
 
     private bool MayGive(long bytes, Wait wait) =>
-        _isKept && (Volatile.Read(ref _toldLook) < wait.NeededLook
-            || bytes <= Volatile.Read(ref _limitBytes) && (_canGive || FitsWithOwn(bytes, AuthorOf(wait))));
+        _isKept && (Volatile.Read(ref _toldLook) < wait.NeededLook || bytes <= Volatile.Read(ref _limitBytes) && CanGive(bytes, wait));
 
-    private bool FitsWithOwn(long bytes, ulong author) =>
-        Protected.Content.OwnOf(author) > 0 && SpaceOf(author).AvailableBytes >= bytes;
+    private bool CanGive(long bytes, Wait wait)
+    {
+        var offer = _offer;
+        if (offer.CanGive) return true;
+
+        var ownBytes = offer.Protected.Content.OwnOf(AuthorOf(wait));
+        return ownBytes > 0 && (FitsWith(ownBytes, bytes, wait) || time.GetElapsedTime(wait.Began) < ReportsMax);
+    }
+
+    // The buffers do not count here, because their slices may be on the nodes already.
+    private bool FitsWith(long ownBytes, long bytes, Wait wait) => Space.AvailableBytes + ownBytes >= bytes - wait.BufferedBytes;
 
     private bool IsWorthWaiting(long bytes, Wait wait) =>
         MayGive(bytes, wait) || time.GetElapsedTime(wait.Began) < WaitMax && IsComing(bytes);
@@ -217,7 +223,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     private async ValueTask<StoreOutcome> ChangeHistoryAsync(Mutation mutation, CancellationToken cancellation)
     {
         var outcome = await store.ExecuteAsync(mutation, cancellation);
-        (_isKept, _canGive) = (true, true);
+        (_isKept, _offer) = (true, _offer with { CanGive = true });
         _wanted.TrySetResult();
         return outcome;
     }
@@ -256,15 +262,14 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     private async ValueTask<StoreOutcome> AdmitShortAsync(Author author, long bytes, long bufferedBytes, CancellationToken cancellation)
     {
         var kept = Reserve.FindKeptBytes(author.Id, bytes, Protected.ReserveFor(author.Id, store.Space));
-        var outcome = await FreeSpaceAsync(bytes + bufferedBytes + kept, author.Id, cancellation);
+        var outcome = await FreeSpaceAsync(bytes + bufferedBytes + kept, BeginWait(author.Id, bufferedBytes), cancellation);
         if (outcome == StoreOutcome.Ok) Reserve.NoteWritten(author.Id, bytes, isShort: true);
         else if (outcome == StoreOutcome.NoSpace && Protected.BytesFor(author.Id) >= bytes) Reserve.NoteRefused(author);
         return outcome;
     }
 
-    private async ValueTask<StoreOutcome> FreeSpaceAsync(long bytes, ulong author, CancellationToken cancellation)
+    private async ValueTask<StoreOutcome> FreeSpaceAsync(long bytes, Wait wait, CancellationToken cancellation)
     {
-        var wait = BeginWait(author);
         while (store.Space.AvailableBytes < bytes)
         {
             // The space may have come just now.
@@ -299,7 +304,8 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         {
             // A larger number that is overwritten here is written again after the pause.
             if (bytes > Volatile.Read(ref _wantedBytes)) Volatile.Write(ref _wantedBytes, bytes);
-            if (AuthorOf(wait) is var author && Protected.Content.OwnOf(author) > 0) _waiting[author] = bytes;
+            var author = AuthorOf(wait);
+            if (Protected.Content.OwnOf(author) is > 0 and var own && FitsWith(own, bytes, wait)) _waiting[author] = bytes;
             _wanted.TrySetResult();
             if (time.GetElapsedTime(wait.Began) >= WaitMax) return false;
         }
@@ -309,6 +315,10 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     }
 
     /// <param name="Author">Whose scratch files may give way; 0 if that is not known.</param>
+    /// <param name="BufferedBytes">The part of the wanted bytes that is for earlier writes.</param>
     /// <param name="NeededLook">See <see cref="PatientStore.NeededLook"/>.</param>
-    private readonly record struct Wait(ulong Author, long NeededLook, long Began);
+    private readonly record struct Wait(ulong Author, long BufferedBytes, long NeededLook, long Began);
+
+    /// <summary>One object, because space moves from one field to the other, and a change must not miss it in both.</summary>
+    private sealed record Offer(bool CanGive, ProtectedHistory Protected);
 }

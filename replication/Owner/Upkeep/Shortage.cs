@@ -32,6 +32,10 @@ internal readonly record struct Shortage(ContentSpace Space, long HistoryBytes, 
     /// <summary>How much content is to go in this step.</summary>
     public long StepBytes => !Exists ? 0 : Math.Max(0, IsWanted ? LackingBytes : Math.Min(LackingBytes, HistoryBytes / Share + 1));
 
+    /// <summary>How much of its author's scratch files must go for the change that waits, after all other history.</summary>
+    public long ScratchBytes =>
+        IsWanted && WantedBytes - Space.AvailableBytes - ComingBytes - HistoryBytes is > 0 and var missing ? missing + MarginBytes / 2 : 0;
+
     private long LackingBytes => MarginBytes + (IsWanted ? WantedBytes : 0) - Space.AvailableBytes - ComingBytes;
 
     private long MarginBytes => Space.OnDataNodes.LowBytes / (Space.IsPartial ? Share : 1);
@@ -46,13 +50,6 @@ internal readonly record struct Shortage(ContentSpace Space, long HistoryBytes, 
     /// <summary>False if a change that finds no space need not wait for the history.</summary>
     /// <param name="mayCome">Space that was given up is on its way.</param>
     public bool CanGive(bool mayCome) => !IsLow || mayCome || CanHelp && HistoryBytes >= FreedSpace.UsefulBytes;
-
-    /// <summary>How much of its author's scratch files must go for the change that waits; 0 if they would not be enough.</summary>
-    public long FindOwnBytes(long scratchBytes)
-    {
-        var missing = WantedBytes - Space.AvailableBytes - ComingBytes - HistoryBytes;
-        return IsWanted && missing > 0 && missing <= scratchBytes ? missing + MarginBytes / 2 : 0;
-    }
 
     /// <summary>The number of the moment that is to be the floor after this step; 0 if nothing needs to go.</summary>
     /// <param name="rows">The present rows.</param>

@@ -216,6 +216,23 @@ public sealed class ProtectedHistoryTests
         Assert.That(Stored(own), Is.EqualTo(2));
     }
 
+    [Test]
+    public async Task A_recorder_is_not_refused_because_its_last_writes_count_twice([Values] bool areBuffered)
+    {
+        await DeleteAsync(2, RetentionClass.ScratchOf(Eve.Id));
+        _filled = Slices - 2;
+        await LookAsync();
+
+        // The nodes have the slices of the buffers already. Or their next report shows more space than the last one.
+        var admitted = EndAsync(() =>
+        {
+            var first = _writers.AdmitWriteAsync(Eve, (areBuffered ? 1L : 3L) * Slice, areBuffered ? 2L * Slice : 0);
+            _filled--;
+            return first;
+        });
+        Assert.That(await admitted, Is.EqualTo(StoreOutcome.Ok));
+    }
+
     private void TakeOver()
     {
         var forecast = new SpaceForecast(_volume.Slices, _volume.Store.Released, () => _volume.Slices.WrittenBytes + (long)_filled * Slice, _time);
