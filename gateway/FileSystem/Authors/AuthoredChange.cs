@@ -52,7 +52,7 @@ internal sealed class AuthoredChange(MutationContext rows, Author author, SaveBu
             : known.IsWrittenBy(author, inode) ? known.Writer
             : Authorship.Several;
         if (writer != known.Writer) Put(file, known with { Writer = writer, IsScratch = false });
-        if (isMixed) bursts.End(file);
+        if (isMixed || bursts.Find(file)?.Author != author.Id) bursts.End(file);
     }
 
     /// <summary>Call when a new slice has been attached to a file, and only this author has written it.</summary>

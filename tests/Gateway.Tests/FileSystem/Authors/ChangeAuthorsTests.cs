@@ -89,6 +89,7 @@ public sealed class ChangeAuthorsTests : HistoryFixture
         Advance(end == BurstEnd.Pause ? (int)SaveBursts.PauseMax.TotalSeconds : 1);
         if (end == BurstEnd.Takeover) await ReopenAsync();
         if (end == BurstEnd.PartByAnother) await WriteAsync(file, 0, Bytes("x"), caller: Eve);
+        if (end == BurstEnd.AppendByAnother) await WriteAsync(file, Size, Bytes("x"), caller: Eve);
         if (end == BurstEnd.Clone) await CloneAsync(file, "copy", Eve);
         if (end == BurstEnd.Restore) await RestoreAsync("/a", Later(), to: "/copy");
         if (end is BurstEnd.Clone or BurstEnd.Restore) await RemoveAsync("copy", Eve);
@@ -223,7 +224,7 @@ public sealed class ChangeAuthorsTests : HistoryFixture
 
     public enum Saving { InPlace, Buffered, ByTruncation, ByRename }
 
-    public enum BurstEnd { Pause, Takeover, OtherComputer, PartByAnother, Clone, Restore }
+    public enum BurstEnd { Pause, Takeover, OtherComputer, PartByAnother, AppendByAnother, Clone, Restore }
 
     public enum NoScratch { Read, ReadBeforeTakeover, SecondWriter, Cloned, OtherComputer }
 }
