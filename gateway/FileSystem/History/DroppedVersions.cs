@@ -13,19 +13,7 @@ internal static class DroppedVersions
         DroppedSlices.Exist(present)
         && StreamRows.List(past, file).Select(stream => stream.Inode).Prepend(file).Any(inode => HasDroppedSlice(present, past, inode));
 
-    // Extents beyond the size were being truncated.
-    private static bool HasDroppedSlice(IRowReader present, IRowReader past, ulong number)
-    {
-        if (!InodeRows.TryGet(past, number, out var inode) || !inode.IsFile) return false;
-
-        using var cursor = past.OpenCursor();
-        var more = cursor.Seek(RowKeys.One(RowKeys.ExtentPrefix, number));
-        for (; more && RowKeys.HasPrefix(cursor.Key, RowKeys.ExtentPrefix, number); more = cursor.MoveNext())
-        {
-            var extent = Extent.Read((long)RowKeys.SecondNumber(cursor.Key), cursor.Value);
-            if (extent.Start < inode.Size && !extent.IsInline && DroppedSlices.Contains(present, extent.Slice.Id)) return true;
-        }
-
-        return false;
-    }
+    private static bool HasDroppedSlice(IRowReader present, IRowReader past, ulong number) =>
+        InodeRows.TryGet(past, number, out var inode) && inode.IsFile
+        && FileExtents.SlicesBelow(past, number, inode.Size).Any(slice => DroppedSlices.Contains(present, slice.Id));
 }

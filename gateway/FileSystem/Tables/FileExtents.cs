@@ -11,13 +11,14 @@ internal static class FileExtents
     /// <summary>The slice of each extent of an inode and of its streams, so a slice may come several times.</summary>
     public static IEnumerable<SliceRef> SlicesOf(IRowReader rows, ulong number, Inode inode)
     {
-        var own = inode.IsFile ? Read(rows, number, inode.Size) : [];
+        var own = inode.IsFile ? SlicesBelow(rows, number, inode.Size) : [];
         return (inode.Flags & InodeFlags.HasStreams) == 0
             ? own
-            : own.Concat(StreamRows.List(rows, number).SelectMany(stream => Read(rows, stream.Inode, long.MaxValue)));
+            : own.Concat(StreamRows.List(rows, number).SelectMany(stream => SlicesBelow(rows, stream.Inode, long.MaxValue)));
     }
 
-    private static IEnumerable<SliceRef> Read(IRowReader rows, ulong number, long size)
+    /// <summary>The slice of each extent of one inode that begins below the size. The others were being truncated.</summary>
+    public static IEnumerable<SliceRef> SlicesBelow(IRowReader rows, ulong number, long size)
     {
         var page = new List<Extent>();
         for (var from = 0L; from < size; from = page.Count < PageExtents ? size : page[^1].End)
