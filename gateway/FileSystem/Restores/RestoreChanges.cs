@@ -35,7 +35,7 @@ internal sealed class RestoreChanges
     /// <summary>The first of them.</summary>
     public List<string> AbsentPaths { get; } = [];
 
-    /// <summary>The content of the files that are made anew.</summary>
+    /// <summary>The content of the files that the restore creates.</summary>
     public long ContentBytes { get; set; }
 
     /// <summary>The first changes of each kind.</summary>

@@ -10,7 +10,7 @@ internal sealed class ProtectionUpkeep(IVolumeStore store, TimeProvider time)
     /// <summary>After each release, the whole history is counted again.</summary>
     private static readonly TimeSpan ReleasePeriod = TimeSpan.FromMinutes(10);
 
-    /// <summary>By author with scratch files: what it had written at the last look, and how much of them it has written anew.</summary>
+    /// <summary>By author with scratch files: its written bytes at the last look, and how much of their space it has reused.</summary>
     private Dictionary<ulong, (long Written, long Reused)> _turnover = [];
     private long? _released;
 

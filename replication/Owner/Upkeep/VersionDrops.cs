@@ -17,7 +17,7 @@ internal sealed class VersionDrops(IVolumeStore store)
     private readonly Dictionary<RetentionClass, uint> _sweptBefore = [];
     private List<Snapshot> _snapshots = [];
 
-    /// <returns>The bytes that were freed. They are too few only if the class has no more, or if a change has failed.</returns>
+    /// <returns>The bytes that were freed. They may be fewer than were asked for.</returns>
     public async Task<long> DropAsync(RetentionClass retention, long bytes)
     {
         if (bytes <= 0 || !HasRightMarks()) return 0;

@@ -3,7 +3,7 @@ namespace Gateway.Replication.Store.History;
 /// <summary>Says when the history may give up a slice because space is short (ADR 70). The values are stored.</summary>
 public readonly record struct RetentionClass(ulong Value)
 {
-    /// <summary>It stays for <see cref="HistoryProtection.Period"/>, whoever needs the space.</summary>
+    /// <summary>It stays for <see cref="HistoryProtection.Period"/>, even if a writer needs the space.</summary>
     public static RetentionClass Protected => default;
 
     /// <summary>One author wrote and replaced it within one burst of saves. It goes first.</summary>
