@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 
@@ -15,19 +14,8 @@ internal static class BackupExclusionRows
 {
     public const int DirectoriesMax = 100;
 
-    private const byte Version = 1;
-
     /// <summary>With those that were deleted, which a restore may bring back. Null if the volume has never had one.</summary>
-    public static List<ulong>? Find(IRowReader rows)
-    {
-        if (!rows.TryGet(RowKeys.BackupExclusions, out var row)) return null;
-        if (row.Length % sizeof(ulong) != 1 || row[0] != Version)
-            throw new InvalidDataException("The exclusions of the backup are malformed.");
-
-        var listed = new List<ulong>();
-        for (row = row[1..]; !row.IsEmpty; row = row[sizeof(ulong)..]) listed.Add(BinaryPrimitives.ReadUInt64LittleEndian(row));
-        return listed;
-    }
+    public static List<ulong>? Find(IRowReader rows) => InodeListRow.Find(rows, RowKeys.BackupExclusions);
 
     /// <summary>Those that exist.</summary>
     public static List<ulong> List(IRowReader rows) =>
@@ -45,11 +33,6 @@ internal static class BackupExclusionRows
     public static List<string> ListPaths(IRowReader rows) =>
         [.. List(rows).Select(directory => InodePath.Of(rows, directory)).Order(StringComparer.Ordinal)];
 
-    public static void Put(MutationContext rows, IReadOnlyList<ulong> directories)
-    {
-        var row = new byte[1 + directories.Count * sizeof(ulong)];
-        row[0] = Version;
-        foreach (var (at, one) in directories.Index()) BinaryPrimitives.WriteUInt64LittleEndian(row.AsSpan(1 + at * sizeof(ulong)), one);
-        rows.Put(RowKeys.BackupExclusions, row);
-    }
+    public static void Put(MutationContext rows, IReadOnlyList<ulong> directories) =>
+        InodeListRow.Put(rows, RowKeys.BackupExclusions, directories);
 }

@@ -40,10 +40,7 @@ internal static class ExclusionRows
         List<ulong> all = [.. List(rows), directory];
         foreach (var deleted in ListTops(rows).Except(all)) rows.Delete(RowKeys.One(RowKeys.ExclusionPrefix, deleted));
 
-        var row = new byte[1 + all.Count * sizeof(ulong)];
-        row[0] = Version;
-        foreach (var (at, one) in all.Index()) BinaryPrimitives.WriteUInt64LittleEndian(row.AsSpan(1 + at * sizeof(ulong)), one);
-        rows.Put(RowKeys.Exclusions, row);
+        InodeListRow.Put(rows, RowKeys.Exclusions, all);
         Put(rows, directory, isTop: true, NextInode(rows));
     }
 
@@ -86,15 +83,8 @@ internal static class ExclusionRows
     }
 
     // With those that were deleted.
-    private static List<ulong> ListTops(IRowReader rows)
-    {
-        if (!rows.TryGet(RowKeys.Exclusions, out var row)) return [];
-        if (row.Length % sizeof(ulong) != 1 || row[0] != Version) throw new InvalidDataException("The list of exclusions is malformed.");
-
-        var listed = new List<ulong>();
-        for (row = row[1..]; !row.IsEmpty; row = row[sizeof(ulong)..]) listed.Add(BinaryPrimitives.ReadUInt64LittleEndian(row));
-        return listed.FindAll(directory => Find(rows, directory) is { IsTop: true });
-    }
+    private static List<ulong> ListTops(IRowReader rows) =>
+        InodeListRow.Find(rows, RowKeys.Exclusions)?.FindAll(directory => Find(rows, directory) is { IsTop: true }) ?? [];
 
     // The highest bound on the way up to the nearest top.
     private static ulong FindFirst(IRowReader rows, ulong number)
