@@ -122,7 +122,7 @@ internal sealed class StatusAlerts
         if (volume.History?.RefusedWriters is not [_, ..] writers) yield break;
 
         yield return AlertRule.WriterRefused.Raise(
-            volume.Name, PlainText.Of($"Volume {volume.Name} has no more space for {string.Join("; ", writers)}, to keep its history"),
+            volume.Name, PlainText.Of($"Volume {volume.Name} refuses the writes of {string.Join("; ", writers)}, to keep its history"),
             "Check what that computer has changed. If it is ransomware, disconnect it and restore the files. If the changes are wanted, "
             + $"add space, or give up the history of the last three days: nasgate history release --volume {volume.Name}");
     }

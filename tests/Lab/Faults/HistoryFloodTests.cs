@@ -81,7 +81,7 @@ public sealed class HistoryFloodTests
         TestContext.Progress.WriteLine($"measured: {attack} was refused after {hit} of {names.Count} files");
         Assert.That(hit, Is.InRange(names.Count / 4, names.Count - 1));
         Assert.That(names.Where(name => !_ann.CanRead($".snapshots/{before}/{name}", Document, 2)), Is.Empty);
-        Assert.That(await AwaitAlertAsync(isOn: true), Does.Contain("no more space for uid 1002 at").And.Contain("nasgate history release --volume files"));
+        Assert.That(await AwaitAlertAsync(isOn: true), Does.Contain("refuses the writes of uid 1002 at").And.Contain("nasgate history release --volume files"));
         await CheckAnnAsync();
 
         await _nasgate.RequireAsync("restore", "/", "--at", before, "--yes");

@@ -193,7 +193,7 @@ public sealed class StatusAlertsTests
     {
         var history = new HistoryReport(86_400, default, 5, false, 0, 0, 5, ["eve at 10.0.0.9 over SMB"]);
         var alert = new StatusAlerts().Find(With(Up) with { History = history }, default).Single();
-        Assert.That(alert.Summary, Is.EqualTo("Volume files has no more space for eve at 10.0.0.9 over SMB, to keep its history"));
+        Assert.That(alert.Summary, Is.EqualTo("Volume files refuses the writes of eve at 10.0.0.9 over SMB, to keep its history"));
         Assert.That(alert.Advice, Does.EndWith("nasgate history release --volume files"));
     }
 
