@@ -55,7 +55,9 @@ internal sealed class BackupCheck(VolumeBackup backup, BackupTask task, Action<D
         var earlier = damaged.FindAll(id => !inventory.IsOfPresentChain(id));
         var rebuilds = damaged.Count == earlier.Count && (depth != CheckDepth.Daily || IsDue(times.Rebuilt, RebuildPeriod, now))
             && CanRebuild(inventory.Point);
-        if (rebuilds && await RebuildAsync(inventory.Point.Chain.Last, cancellation) is { } wrong) damaged.Add(wrong);
+        var last = inventory.Point.Chain.Last;
+        if (rebuilds && await task.Site.Memory.RebuildAsync(() => RebuildAsync(last, cancellation), cancellation) is { } wrong)
+            damaged.Add(wrong);
         return new CheckOutcome(times with { Rebuilt = rebuilds ? now : times.Rebuilt }, damaged, listed.Bytes, read.Bytes)
         {
             HasRebuilt = rebuilds,

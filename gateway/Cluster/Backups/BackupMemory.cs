@@ -13,6 +13,7 @@ namespace Gateway.Cluster.Backups;
 internal sealed class BackupMemory(long bytes)
 {
     private readonly ByteBudget _all = new(bytes);
+    private readonly ByteBudget _rebuilds = new(1);
     private readonly SparePacks _spares = new();
     private readonly ConcurrentDictionary<Guid, Part> _parts = new();
     private volatile int _backups = 1;
@@ -39,6 +40,9 @@ internal sealed class BackupMemory(long bytes)
     /// <summary>Lets one volume of a backup be read at a time. That may take hours, so it takes memory only in turns.</summary>
     public Task<T> CheckAsync<T>(Guid backup, Func<Task<T>> read, CancellationToken cancellation) =>
         HoldAsync(PartOf(backup).Checks, 1, read, cancellation);
+
+    /// <summary>Lets one trial rebuild of the process run at a time, because each caches packs and buffers rows until it ends.</summary>
+    public Task<T> RebuildAsync<T>(Func<Task<T>> rebuild, CancellationToken cancellation) => HoldAsync(_rebuilds, 1, rebuild, cancellation);
 
     private static async Task<T> HoldAsync<T>(ByteBudget budget, long weight, Func<Task<T>> work, CancellationToken cancellation)
     {

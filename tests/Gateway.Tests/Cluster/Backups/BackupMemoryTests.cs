@@ -47,4 +47,18 @@ internal sealed class BackupMemoryTests
         reading.SetResult(true);
         Assert.That(await Task.WhenAll(first, second), Is.All.True);
     }
+
+    [Test]
+    public async Task Trial_rebuilds_run_one_at_a_time_and_delay_no_writer()
+    {
+        var memory = new BackupMemory(64 << 20);
+        var rebuilding = new TaskCompletionSource<bool>();
+        var first = memory.RebuildAsync(() => rebuilding.Task, default);
+        var second = memory.RebuildAsync(() => Task.FromResult(true), default);
+
+        Assert.That(await memory.WriteAsync(Guid.Empty, _ => Task.FromResult(true), default));
+        Assert.That(second.IsCompleted, Is.False);
+        rebuilding.SetResult(true);
+        Assert.That(await Task.WhenAll(first, second), Is.All.True);
+    }
 }
