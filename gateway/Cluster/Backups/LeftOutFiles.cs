@@ -23,7 +23,11 @@ internal sealed class LeftOutFiles(BackupSlices slices, TimeProvider time)
     public async Task<bool> RemoveAsync(IVolumeStore store, CancellationToken cancellation)
     {
         List<ulong> tops;
-        using (var rows = store.OpenSnapshot()) tops = BackupExclusionRows.List(rows);
+        List<CloneRange> clones;
+        using (var rows = store.OpenSnapshot()) (tops, clones) = (BackupExclusionRows.List(rows), CloneRange.List(rows));
+        clones.RemoveAll(clone => !IsLeftOut(store, clone.Source.Number));
+        if (await store.ExecuteAsync(new AbandonClones(clones), cancellation) != StoreOutcome.Ok) return false;
+
         var options = new FileTreeOptions { BackgroundPeriod = TimeSpan.Zero };
         await using var tree = await FileTree.OpenAsync(store, options, time, NullLogger.Instance, cancellation: cancellation);
         var names = tops.SelectMany(top => TreeWalk.Below(top, store, null, directory => !tops.Contains(directory), cancellation));
@@ -57,5 +61,11 @@ internal sealed class LeftOutFiles(BackupSlices slices, TimeProvider time)
         using var rows = store.OpenSnapshot();
         return InodeRows.TryGet(rows, number, out var inode) && !inode.IsDirectory
             && FileExtents.SlicesOf(rows, number, inode).Any(slices.IsLeftOut);
+    }
+
+    /// <summary>A clone from a file without content cannot be finished. Its target keeps the part that is in the backup.</summary>
+    private sealed class AbandonClones(List<CloneRange> clones) : Mutation
+    {
+        public override void Execute(MutationContext context) => clones.ForEach(clone => clone.Delete(context));
     }
 }

@@ -10,9 +10,9 @@ namespace Gateway.FileSystem.Changes;
 /// continues where the last one ended, up to the limits of one mutation.
 /// </summary>
 /// <remarks>The caller holds both files, and has reserved the quota and found the space for all runs.</remarks>
-internal sealed class CloneMutation(
-    ChangeAuthors authors, Caller caller, InodeId source, long offset, InodeId target, long targetOffset, long length)
-    : ContentMutation(authors, authors.Of(caller))
+/// <param name="isResumed">It finishes an interrupted clone of this target, and does nothing if there is none.</param>
+internal sealed class CloneMutation(ChangeAuthors authors, Author author, CloneRange range, bool isResumed = false)
+    : ContentMutation(authors, author)
 {
     /// <summary>Extents copied by one mutation. Each may have 32 KiB of inline bytes.</summary>
     private const int ExtentsMax = 512;
@@ -20,21 +20,15 @@ internal sealed class CloneMutation(
     private const int InlineBytesMax = 1 << 20;
 
     private readonly List<Extent> _scratch = [];
-    private long _done;
+
+    /// <summary>What is left to copy.</summary>
+    public CloneRange Range { get; private set; } = range;
+
+    /// <summary>True once a run may have left a part of the clone in the target.</summary>
+    public bool HasBegun { get; private set; }
 
     /// <summary>A clone that has begun must end, also if others have filled the volume meanwhile.</summary>
-    public override bool FreesSpace => _done > 0;
-
-    public InodeId Source => source;
-
-    public (long From, long To) SourceRange => (offset, offset + length);
-
-    public InodeId Target => target;
-
-    public KeptTimes Kept { get; init; }
-
-    /// <summary>As with a write, set-user-id and set-group-id do not survive.</summary>
-    public bool ClearsPrivileges { get; init; }
+    public override bool FreesSpace => HasBegun || isResumed;
 
     public FileStatus Status { get; private set; }
 
@@ -43,81 +37,96 @@ internal sealed class CloneMutation(
     /// <summary>True when the space of an earlier truncation of the target must be freed first.</summary>
     public bool MustReclaim { get; private set; }
 
+    private ulong Source => Range.Source.Number;
+
+    private ulong Target => Range.Target.Number;
+
     protected override void Run(MutationContext context)
     {
-        MustReclaim = false;
+        // After an unknown outcome, only the row says how far the clone has come.
+        var stored = CloneRange.Find(context, Target);
+        (Range, MustReclaim) = (stored ?? Range, false);
+        Done = (isResumed && stored is null) || CopyPart(context);
+        if (Done) stored?.Delete(context);
+        if (Done || MustReclaim) return;
+
+        // Authors are recorded once no older gateway can become the owner, which would change the files without finishing the clone.
+        HasBegun = true;
+        if (Authored is not null) Range.Put(context);
+    }
+
+    /// <summary>True if no further run is needed.</summary>
+    private bool CopyPart(MutationContext context)
+    {
         Status = Load(context, out var to);
-        Done = Status != FileStatus.Ok;
-        if (Done) return;
+        if (Status != FileStatus.Ok) return true;
 
-        MustReclaim = (to.Flags & InodeFlags.Cutting) != 0 && targetOffset + length > to.Size;
-        if (MustReclaim) return;
+        MustReclaim = (to.Flags & InodeFlags.Cutting) != 0 && Range.TargetOffset + Range.Length > to.Size;
+        if (MustReclaim) return false;
 
-        if (source != target)
+        if (Source != Target)
         {
-            ExclusionRows.Lift(context, source.Number);
-            ExclusionRows.Lift(context, target.Number);
+            ExclusionRows.Lift(context, Source);
+            ExclusionRows.Lift(context, Target);
         }
 
-        Authored?.NoteShared(source.Number);
-        Authored?.NoteShared(target.Number);
+        Authored?.NoteShared(Source);
+        Authored?.NoteShared(Target);
         to.DataVersion++;
         var window = Window(context, out var extents);
         window = Clear(context, ref to, window);
-        if (source == target)
+        if (Source == Target)
         {
             // Clearing may have split an extent that lies in both ranges.
             extents.Clear();
-            ExtentRows.Collect(context, source.Number, offset + _done, offset + _done + window, int.MaxValue, extents);
+            ExtentRows.Collect(context, Source, Range.Offset, Range.Offset + window, int.MaxValue, extents);
         }
 
         var unusedBytes = 0L;
-        foreach (var extent in extents) unusedBytes += Copy(context, ref to, extent, offset + _done, offset + _done + window);
-        if (unusedBytes > 0) Churn.Add(context, target.Number, to, unusedBytes);
+        foreach (var extent in extents) unusedBytes += Copy(context, ref to, extent, Range.Offset, Range.Offset + window);
+        if (unusedBytes > 0) Churn.Add(context, Target, to, unusedBytes);
 
-        _done += window;
-        Done = _done == length;
-        to.Size = Math.Max(to.Size, targetOffset + _done);
-        if (ClearsPrivileges) to.Mode = Permissions.WithoutPrivileges(to.Mode);
-        to.StampContent(context.ClockNanoseconds, Kept);
-        InodeRows.Put(context, target.Number, to);
-        if (to.IsStream) StreamRows.TouchFile(context, to, Kept);
+        Range = Range.Skip(window);
+        to.Size = Math.Max(to.Size, Range.TargetOffset);
+        if (Range.ClearsPrivileges) to.Mode = Permissions.WithoutPrivileges(to.Mode);
+        to.StampContent(context.ClockNanoseconds, Range.Kept);
+        InodeRows.Put(context, Target, to);
+        if (to.IsStream) StreamRows.TouchFile(context, to, Range.Kept);
+        return Range.Length == 0;
     }
 
     private FileStatus Load(MutationContext context, out Inode to)
     {
         to = default;
-        if (!InodeRows.TryGet(context, source, out var from) || !InodeRows.TryGet(context, target, out to))
+        if (!InodeRows.TryGet(context, Range.Source, out var from) || !InodeRows.TryGet(context, Range.Target, out to))
             return FileStatus.Stale;
-        return from.IsFile && to.IsFile && offset + length <= from.Size ? FileStatus.Ok : FileStatus.InvalidArgument;
+        return from.IsFile && to.IsFile && Range.End <= from.Size ? FileStatus.Ok : FileStatus.InvalidArgument;
     }
 
     /// <summary>Returns how many bytes this run copies, and the extents of the source in that range.</summary>
     private long Window(MutationContext context, out List<Extent> extents)
     {
         extents = [];
-        var from = offset + _done;
-        var end = offset + length;
-        ExtentRows.Collect(context, source.Number, from, end, ExtentsMax, extents);
+        ExtentRows.Collect(context, Source, Range.Offset, Range.End, ExtentsMax, extents);
         var inline = 0;
         for (var i = 0; i < extents.Count; i++)
         {
             if (extents[i].IsInline) inline += extents[i].Length;
             if (inline <= InlineBytesMax && (i + 1 < ExtentsMax)) continue;
             extents.RemoveRange(i + 1, extents.Count - i - 1);
-            return Math.Min(extents[i].End, end) - from;
+            return Math.Min(extents[i].End, Range.End) - Range.Offset;
         }
 
-        return end - from;
+        return Range.Length;
     }
 
     /// <summary>Frees the range in the target, up to the limit of one mutation. Returns how many bytes were freed.</summary>
     private long Clear(MutationContext context, ref Inode to, long window)
     {
         var budget = ExtentRows.ExtentsPerMutationMax;
-        var from = targetOffset + _done;
+        var from = Range.TargetOffset;
         if (from >= to.Size) return window;
-        return ExtentRows.Clear(context, target.Number, ref to, from, from + window, ref budget, _scratch) - from;
+        return ExtentRows.Clear(context, Target, ref to, from, from + window, ref budget, _scratch) - from;
     }
 
     /// <summary>Returns how much of a thin slice the copy leaves out. That is waste once the source is gone, so it counts as cut.</summary>
@@ -129,7 +138,7 @@ internal sealed class CloneMutation(
 
         var inside = (int)(start - extent.Start);
         var bytes = (int)(end - start);
-        var at = targetOffset + (start - offset);
+        var at = Range.TargetOffset + (start - Range.Offset);
         if (extent.IsInline)
         {
             CopyInline(context, ref to, extent, inside, bytes, at);
@@ -137,7 +146,7 @@ internal sealed class CloneMutation(
         }
 
         var copied = extent with { End = at + bytes, Length = bytes, SliceOffset = extent.SliceOffset + inside };
-        ExtentRows.PutSlice(context, target.Number, ref to, copied);
+        ExtentRows.PutSlice(context, Target, ref to, copied);
         ExtentRows.AddReferences(context, extent.Slice, 1, first: false);
         return copied.IsThin ? copied.Slice.Length - bytes : 0;
     }
@@ -145,13 +154,13 @@ internal sealed class CloneMutation(
     private void CopyInline(MutationContext context, ref Inode to, in Extent extent, int inside, int bytes, long at)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
-        if (!context.TryGet(RowKeys.Extent(key, source.Number, extent.End), out var row))
+        if (!context.TryGet(RowKeys.Extent(key, Source, extent.End), out var row))
             throw new InvalidDataException("An extent to clone is missing.");
 
         // The row is valid only until the next change.
         var copy = ArrayPool<byte>.Shared.Rent(bytes);
         row.Slice(Extent.InlineHeadBytes + inside, bytes).CopyTo(copy);
-        ExtentRows.PutInline(context, target.Number, ref to, at, copy.AsSpan(0, bytes));
+        ExtentRows.PutInline(context, Target, ref to, at, copy.AsSpan(0, bytes));
         ArrayPool<byte>.Shared.Return(copy);
     }
 }

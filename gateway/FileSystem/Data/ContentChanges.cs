@@ -40,8 +40,9 @@ internal sealed class ContentChanges(IVolumeStore store, ChangeAuthors authors, 
     /// <summary>Shares the content of one range with another. Lack of space and the cancellation can only prevent its beginning.</summary>
     public async ValueTask<FileStatus> CloneAsync(CloneMutation clone, CancellationToken cancellation)
     {
-        var bytes = new FileRegions([clone.SourceRange]).ReadPages(store, clone.Source.Number, cancellation).SelectMany(page => page)
-            .Sum(extent => ClonedExtentBytes + (extent.IsInline ? extent.Length : 0));
+        var range = clone.Range;
+        var bytes = new FileRegions([(range.Offset, range.End)]).ReadPages(store, range.Source.Number, cancellation)
+            .SelectMany(page => page).Sum(extent => ClonedExtentBytes + (extent.IsInline ? extent.Length : 0));
         try
         {
             var space = await store.FindSpaceAsync(Interlocked.Add(ref _cloningBytes, bytes), cancellation);
@@ -52,6 +53,9 @@ internal sealed class ContentChanges(IVolumeStore store, ChangeAuthors authors, 
             Interlocked.Add(ref _cloningBytes, -bytes);
         }
     }
+
+    /// <summary>Finishes a clone that was interrupted. The caller has held its files since then.</summary>
+    public ValueTask<FileStatus> ResumeAsync(CloneRange range) => RunAsync(new CloneMutation(authors, default, range, isResumed: true));
 
     /// <summary>Makes a range a hole.</summary>
     public async ValueTask<FileStatus> ZeroAsync(ZeroMutation zero)
@@ -103,7 +107,7 @@ internal sealed class ContentChanges(IVolumeStore store, ChangeAuthors authors, 
             if (outcome != StoreOutcome.Ok) return StoreStatus.Of(outcome);
             if (!clone.MustReclaim) continue;
 
-            var status = await ReclaimAsync(clone.Target.Number);
+            var status = await ReclaimAsync(clone.Range.Target.Number);
             if (status != FileStatus.Ok) return status;
         }
 

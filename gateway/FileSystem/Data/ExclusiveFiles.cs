@@ -9,7 +9,7 @@ namespace Gateway.FileSystem.Data;
 /// </summary>
 internal sealed class ExclusiveFiles : IDisposable
 {
-    private readonly List<ContentLocks.Hold> _holds = [];
+    private List<ContentLocks.Hold> _holds = [];
     private DirtyFile? _dirty;
 
     private ExclusiveFiles()
@@ -33,6 +33,14 @@ internal sealed class ExclusiveFiles : IDisposable
             entered.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Gives the files to an object that may live longer than this one, which then holds nothing.</summary>
+    public ExclusiveFiles Transfer()
+    {
+        var next = new ExclusiveFiles { _holds = _holds, _dirty = _dirty };
+        (_holds, _dirty) = ([], null);
+        return next;
     }
 
     public void Dispose()

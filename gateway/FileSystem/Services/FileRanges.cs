@@ -16,11 +16,14 @@ public sealed class FileRanges
 
     internal FileRanges(IVolumeStore store, FileContent content, AttributeTable attributes, MutationRunner mutations)
     {
+        Interrupted = new InterruptedClones(store, content, mutations);
         _store = store;
         _content = content;
         _attributes = attributes;
         _mutations = mutations;
     }
+
+    internal InterruptedClones Interrupted { get; }
 
     private VolumeContext Volume => _mutations.Volume;
 
@@ -37,7 +40,7 @@ public sealed class FileRanges
             Kept = caller.KeptTimes,
             ClearsPrivileges = !caller.IsRoot,
         };
-        return await ChangeAsync(inode, null, caller, () => _content.Changes.ZeroAsync(zero), cancellation);
+        return await ChangeAsync(inode, null, caller, _ => _content.Changes.ZeroAsync(zero), cancellation);
     }
 
     /// <summary>
@@ -65,6 +68,7 @@ public sealed class FileRanges
     /// <summary>
     /// Clones a range of the source into the target, without copying slices. The range must lie inside the source. Both may be in one file
     /// if they do not overlap. The target gets one instant of the source. It stays as it was after any status but Ok and Unavailable.
+    /// After Unavailable, it either stays as it was or gets the whole clone.
     /// </summary>
     /// <param name="length">Null for all that follows the offset at that instant.</param>
     public async ValueTask<FileStatus> CloneAsync(
@@ -75,11 +79,11 @@ public sealed class FileRanges
         if (status == FileStatus.Ok) status = _content.Writer.Check(target, targetOffset, 0, caller, access, out _, out _);
         if (status != FileStatus.Ok || length == 0) return status;
 
+        var range = new CloneRange(source, offset, target, targetOffset, length ?? 0, caller.KeptTimes, !caller.IsRoot);
         try
         {
             return await ChangeAsync(
-                target, source, caller, () => CloneHeldAsync(source, offset, target, targetOffset, length, caller, cancellation),
-                cancellation);
+                target, source, caller, files => CloneHeldAsync(range, isToEnd: length is null, files, caller, cancellation), cancellation);
         }
         finally
         {
@@ -160,38 +164,36 @@ public sealed class FileRanges
 
     // Both files are held and flushed, so the rows have their sizes.
     private async ValueTask<FileStatus> CloneHeldAsync(
-        InodeId source, long offset, InodeId target, long targetOffset, long? length, Caller caller, CancellationToken cancellation)
+        CloneRange range, bool isToEnd, ExclusiveFiles files, Caller caller, CancellationToken cancellation)
     {
         Inode from, to;
         using (var rows = _store.OpenSnapshot())
         {
-            if (!InodeRows.TryGet(rows, source, out from) || !InodeRows.TryGet(rows, target, out to)) return FileStatus.Stale;
+            if (!InodeRows.TryGet(rows, range.Source, out from) || !InodeRows.TryGet(rows, range.Target, out to)) return FileStatus.Stale;
         }
 
-        var bytes = length ?? from.Size - offset;
-        var status = CheckClone(offset, targetOffset, bytes, source == target);
-        if (status != FileStatus.Ok || bytes == 0) return status;
+        if (isToEnd) range = range with { Length = from.Size - range.Offset };
+        var status = CheckClone(range.Offset, range.TargetOffset, range.Length, range.Source == range.Target);
+        if (status != FileStatus.Ok || range.Length == 0) return status;
 
-        using var reservation = Volume.Quotas.Reserve(target.Number, to, targetOffset + bytes);
+        using var reservation = Volume.Quotas.Reserve(range.Target.Number, to, range.TargetOffset + range.Length);
         if (reservation.IsRefused) return FileStatus.QuotaExceeded;
 
-        var clone = new CloneMutation(Volume.Authors, caller, source, offset, target, targetOffset, bytes)
-        {
-            Kept = caller.KeptTimes,
-            ClearsPrivileges = !caller.IsRoot,
-        };
-        return await _content.Changes.CloneAsync(clone, cancellation);
+        var clone = new CloneMutation(Volume.Authors, Volume.Authors.Of(caller), range);
+        status = await _content.Changes.CloneAsync(clone, cancellation);
+        if (status == FileStatus.Unavailable && clone.HasBegun) Interrupted.Add(range, files.Transfer());
+        return status;
     }
 
     // As around a write without an open, SMB clients give up their caches before, and again after for what they have read meanwhile.
     private async ValueTask<FileStatus> ChangeAsync(
-        InodeId file, InodeId? source, Caller caller, Func<ValueTask<FileStatus>> change, CancellationToken cancellation)
+        InodeId file, InodeId? source, Caller caller, Func<ExclusiveFiles, ValueTask<FileStatus>> change, CancellationToken cancellation)
     {
         if (!caller.IsTrusted) await Volume.Opens.YieldAsync(file, CachingUse.Write, cancellation);
         FileStatus status;
         using (var alone = await ExclusiveFiles.EnterAsync(Volume.ContentLocks, _content.WriteBack, file, source, cancellation))
         {
-            status = alone.Status == FileStatus.Ok ? await change() : alone.Status;
+            status = alone.Status == FileStatus.Ok ? await change(alone) : alone.Status;
             if (status == FileStatus.Ok) _content.Writer.NotifyWritten(file, caller);
         }
 

@@ -39,6 +39,7 @@ internal static class RowKeys
     public const byte ClaimPrefix = (byte)'c';
     public const byte ClaimCopyPrefix = (byte)'j';
     public const byte JobPrefix = (byte)'k';
+    public const byte ClonePrefix = (byte)'f';
     public const byte TombstonePrefix = (byte)'g';
     public const byte MovedPrefix = (byte)'m';
     public const byte FormerNamePrefix = (byte)'n';

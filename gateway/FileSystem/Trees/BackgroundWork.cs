@@ -10,7 +10,7 @@ namespace Gateway.FileSystem.Trees;
 /// <summary>
 /// The background work of a volume. It flushes buffered data and access times, frees what removed files left behind, moves small writes out
 /// of the rows into slices, counts files for quotas, takes the snapshots of the schedule, deletes old tombstones and abandoned uploads,
-/// frees overwritten space, passes lists on in moved directories, and resumes jobs and saves their progress.
+/// frees overwritten space, passes lists on in moved directories, and resumes clones and jobs and saves their progress.
 /// </summary>
 internal sealed class BackgroundWork : IAsyncDisposable
 {
@@ -34,6 +34,7 @@ internal sealed class BackgroundWork : IAsyncDisposable
             [
                 (add("write buffered data"), WriteOutAsync),
                 (add("record authors and their reads"), RecordAsync),
+                (add("finish interrupted clones"), FinishClonesAsync),
                 (add("free removed files"), ReclaimAsync),
                 (add("move small writes into slices"), SettleAsync),
                 (add("free overwritten space"), CleanAsync),
@@ -47,6 +48,8 @@ internal sealed class BackgroundWork : IAsyncDisposable
                 (add("pass lists on in moved directories"), FollowAsync),
             ]);
     }
+
+    public required InterruptedClones Clones { private get; init; }
 
     /// <summary>Null in a historical tree.</summary>
     public ScheduledSnapshots? Snapshots { private get; init; }
@@ -74,6 +77,7 @@ internal sealed class BackgroundWork : IAsyncDisposable
     {
         await WriteOutAsync();
         await RecordAsync();
+        await FinishClonesAsync();
         foreach (var kind in Enum.GetValues<JobKind>()) await ResumeAsync(kind);
         await FollowAsync();
         await ReclaimAsync();
@@ -105,6 +109,8 @@ internal sealed class BackgroundWork : IAsyncDisposable
     }
 
     private Task RecordAsync() => Authors?.RunRoundAsync(_stopping.Token) ?? Task.CompletedTask;
+
+    private Task FinishClonesAsync() => Clones.FinishAsync();
 
     private Task SnapshotAsync() => Snapshots?.RunAsync() ?? Task.CompletedTask;
 

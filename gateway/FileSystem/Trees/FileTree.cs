@@ -44,6 +44,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         Claims = new TreeClaims(this);
         _background = new BackgroundWork(Content, new DetachedTrees(store, Mutations), Quotas, options, clock, logger)
         {
+            Clones = Ranges.Interrupted,
             Snapshots = History is null ? null : new ScheduledSnapshots(History.Snapshots, clock),
             Losses = History?.Losses,
             Authors = History is null ? null : volume.Authors,
@@ -100,6 +101,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         if (outcome != StoreOutcome.Ok) throw new IOException($"Cannot read the metadata of the volume: {outcome}.");
 
         var tree = Create(store, found.Identity, origin: null, options, clock, logger, audit, sids);
+        await tree.Ranges.Interrupted.RestoreAsync(cancellation);
         if (tree.Claims.Table.Top != 0) tree.Names.Roots.GuardClaims();
         await tree.History!.UpgradeAsync();
         await tree.Mutations.Volume.Authors.BeginAsync(cancellation);
@@ -131,6 +133,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Opens.StopWaiting();
+        await Ranges.Interrupted.DisposeAsync();
         await Jobs.DisposeAsync();
         if (History is not null) await History.Restore.DisposeAsync();
         await Grants.DisposeAsync();

@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
 using Gateway.Replication.Store;
 using Gateway.Tests.FileSystem.History;
@@ -150,6 +151,45 @@ public sealed class AtomicCloneTests : HistoryFixture
     }
 
     [Test]
+    public async Task An_interrupted_clone_gets_the_rest_of_the_same_instant(
+        [Values] Change change, [Values] bool isCommitted, [Values] bool isTakenOver)
+    {
+        await InterruptCloneAsync(mutation: 2, isCommitted, isTakenOver);
+        var (read, changed) = (ContentAsync(Tree, _target), ChangeAsync(_source, change));
+        await Tree.RunBackgroundRoundAsync();
+
+        Assert.That(await read, Is.EqualTo(_content));
+        Assert.That(await changed, Is.EqualTo(FileStatus.Ok));
+        Assert.That(await ContentAsync(Tree, _target), Is.EqualTo(_content));
+        if (change == Change.Remove) Assert.That((await Tree.Attributes.GetAsync(_source)).Status, Is.EqualTo(FileStatus.Stale));
+    }
+
+    [Test]
+    public async Task A_clone_that_was_finished_is_not_finished_again([Values(1, 5)] int mutation)
+    {
+        await InterruptCloneAsync(mutation, isCommitted: true, isTakenOver: false);
+        await Tree.RunBackgroundRoundAsync();
+        Assert.That(await ContentAsync(Tree, _target), Is.EqualTo(_content));
+        await OkAsync(Tree.Ranges.ZeroAsync(_target, 0, SourceBytes, Root, DataAccess.ByMode));
+
+        await CloseTreeAsync();
+        await (await ReopenAsync()).RunBackgroundRoundAsync();
+        Assert.That(await ContentAsync(Tree, _target), Is.EqualTo(new byte[SourceBytes]));
+    }
+
+    [Test]
+    public async Task An_interrupted_clone_whose_target_is_removed_frees_its_source()
+    {
+        await InterruptCloneAsync(mutation: 2, isCommitted: false, isTakenOver: true);
+        await OkAsync(Tree.Names.RemoveAsync(Tree.Root, Bytes("target"), Root));
+        await Tree.RunBackgroundRoundAsync();
+
+        Assert.That(await ChangeAsync(_source, Change.SyncWrite), Is.EqualTo(FileStatus.Ok));
+        using var rows = Store.OpenSnapshot();
+        Assert.That(CloneRange.List(rows), Is.Empty);
+    }
+
+    [Test]
     public async Task A_clone_whose_rows_do_not_fit_changes_nothing()
     {
         Store.Space = new StoreSpace(1 << 30, 10_000, 10_000);
@@ -185,6 +225,18 @@ public sealed class AtomicCloneTests : HistoryFixture
 
     private ValueTask<FileStatus> CloneAsync(CancellationToken cancellation = default) =>
         Tree.Ranges.CloneAsync(_source, 0, _target, 0, SourceBytes, Root, DataAccess.ByMode, cancellation);
+
+    private async Task InterruptCloneAsync(int mutation, bool isCommitted, bool isTakenOver)
+    {
+        Store.Interfere = call => call != StoreCall.Execute || --mutation > 0 ? null
+            : new StoreInterference(StoreOutcome.Unavailable, AfterEffect: isCommitted && mutation == 0);
+        Assert.That(await CloneAsync(), Is.EqualTo(FileStatus.Unavailable));
+        if (isTakenOver) await CloseTreeAsync();
+
+        Store.Interfere = null;
+        Store.StartNextEpoch();
+        if (isTakenOver) await ReopenAsync();
+    }
 
     /// <summary>The store in memory does not wait, so the work ends before that mutation unless it is held back.</summary>
     private Task<T> BeginAtSecondMutation<T>(Func<Task<T>> work)
