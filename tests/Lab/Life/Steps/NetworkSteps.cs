@@ -55,9 +55,14 @@ internal sealed class NetworkSteps(ClusterLife life)
         life.Site.Lab.MendPort(machine.Number);
         machine.IsFaulty = false;
         await life.Administrator.SettleAsync();
-        await life.Administrator.AwaitAsync(
-            "no alert blames the network", ["alert", "list"],
-            alerts => !Array.Exists(NetworkAlerts, rule => alerts.GetRawText().Contains(rule, StringComparison.Ordinal)));
+
+        // A machine that was cut off may be the only one that still blames the network.
+        foreach (var asked in life.Administrator.DataMachines)
+        {
+            await life.Administrator.AwaitAsync(
+                "no alert blames the network", ["alert", "list"],
+                alerts => !Array.Exists(NetworkAlerts, rule => alerts.GetRawText().Contains(rule, StringComparison.Ordinal)), asked);
+        }
     }
 
     private async Task CutBetweenAsync()
