@@ -53,6 +53,9 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     /// <summary>The id of the client whose session of NFS version 4 it has last used; 0 for none.</summary>
     public ulong Nfs4Client { get; internal set; }
 
+    /// <summary>Created by the first WRITE of NFS version 3. Null once the connection has ended.</summary>
+    internal RecentWrites? Writes { get; set; }
+
     public bool IsAlive => !_closed;
 
     public bool IsLoopback => IPAddress.IsLoopback(Address);
@@ -91,5 +94,5 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     /// <summary>No call may be running.</summary>
     internal void NoteTls(bool hasCertificate) => (UsesTls, HasCertificate) = (true, hasCertificate);
 
-    internal void Close() => (_closed, Callbacks) = (true, null);
+    internal void Close() => (_closed, Callbacks, Writes) = (true, null, null);
 }

@@ -64,16 +64,27 @@ internal sealed class Nfs3Content(ExportTable exports)
             return RpcAcceptStatus.Success;
         }
 
-        var written = await at.Tree.Writer.WriteAsync(
-            inode, (long)offset, new ReadOnlySequence<byte>(content), stability, at.Caller, DataAccess.OwnerOverride);
-        new WriteRes
+        var recent = call.Peer.Writes ??= new RecentWrites();
+        if (!recent.TryBegin(call, out var first))
         {
-            Status = written.Status.ToNfs3OfContent(),
-            Wcc = written.File.ToNfs3(),
-            Count = (uint)written.Bytes,
-            Committed = (Nfs3Stability)written.Stability,
-            Verifier = written.Verifier,
-        }.Write(call.Output);
+            // The reply of a run that has not ended also answers its copy.
+            if (first is { } result) Answer(call, result);
+            else call.Drop();
+            return RpcAcceptStatus.Success;
+        }
+
+        WriteResult written = default;
+        try
+        {
+            written = await at.Tree.Writer.WriteAsync(
+                inode, (long)offset, new ReadOnlySequence<byte>(content), stability, at.Caller, DataAccess.OwnerOverride);
+        }
+        finally
+        {
+            recent.End(call, written);
+        }
+
+        Answer(call, written);
         return RpcAcceptStatus.Success;
     }
 
@@ -97,4 +108,13 @@ internal sealed class Nfs3Content(ExportTable exports)
             .Write(call.Output);
         return RpcAcceptStatus.Success;
     }
+
+    private static void Answer(RpcContext call, in WriteResult written) => new WriteRes
+    {
+        Status = written.Status.ToNfs3OfContent(),
+        Wcc = written.File.ToNfs3(),
+        Count = (uint)written.Bytes,
+        Committed = (Nfs3Stability)written.Stability,
+        Verifier = written.Verifier,
+    }.Write(call.Output);
 }

@@ -186,10 +186,8 @@ internal sealed class NfsConnection(RpcSocket socket, RpcCredentials credentials
         return result;
     }
 
-    public async Task<WriteRes> WriteAsync(
-        Nfs3Handle file, ulong offset, byte[] content, Nfs3Stability stability = Nfs3Stability.FileSync)
-    {
-        var arguments = Encode(writer => new WriteArgs
+    public static byte[] WriteArguments(Nfs3Handle file, ulong offset, byte[] content, Nfs3Stability stability) =>
+        Encode(writer => new WriteArgs
         {
             Handle = file.Span,
             Offset = offset,
@@ -197,6 +195,11 @@ internal sealed class NfsConnection(RpcSocket socket, RpcCredentials credentials
             Stability = stability,
             Content = content,
         }.Write(writer));
+
+    public async Task<WriteRes> WriteAsync(
+        Nfs3Handle file, ulong offset, byte[] content, Nfs3Stability stability = Nfs3Stability.FileSync)
+    {
+        var arguments = WriteArguments(file, offset, content, stability);
         Assert.That(WriteRes.TryParse(await CallAsync(Nfs3Procedure.Write, arguments), out var result));
         return result;
     }

@@ -102,7 +102,8 @@ public sealed class RecorderTests
         for (var mark = percent % 20; mark <= percent; mark += 20) Assert.That(await RunAsync(mount, $"fill {mark}"), Is.Empty);
         var last = 0;
         await Poll.UntilAsync(async () => Math.Abs(last = await NumberAsync(mount, $"fill {percent}; {excess}")) < 8, Nasgate.StartMax);
-        Assert.That(last, Is.InRange(-7, 7), "MiB that df shows as used beyond the clips");
+        var history = await _nasgate.RequireAsync("history");
+        Assert.That(last, Is.InRange(-7, 7), $"MiB that df shows as used beyond the clips. The history: {history}");
     }
 
     private Task<string> RunAsync(string directory, string command) =>

@@ -1,5 +1,7 @@
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
+using Gateway.Replication.Store;
+using Gateway.Tests.Nfs.Rpc;
 
 namespace Gateway.Tests.Nfs.V3;
 
@@ -163,6 +165,51 @@ public sealed class ExactlyOnceTests : NfsFixture
         }
 
         Assert.That(request, Is.Not.Empty);
+    }
+
+    [Test]
+    public async Task The_copy_of_a_write_does_not_undo_a_later_one([Values] Nfs3Stability stability)
+    {
+        var file = await PrepareAsync();
+        Client.NextXid = Xid;
+        var first = await Client.WriteAsync(file, 0, [1], stability);
+        await Client.WriteAsync(file, 0, [2], stability);
+
+        Client.NextXid = Xid;
+        Assert.That(await Client.WriteAsync(file, 0, [1], stability), Is.EqualTo(first with { Wcc = default }));
+        Assert.That((await Client.ReadAsync(file, 0, 10)).Content, Is.EqualTo(new byte[] { 2 }));
+    }
+
+    [Test]
+    public async Task The_copy_of_a_write_that_waits_does_not_run()
+    {
+        var file = await PrepareAsync();
+        var write = NfsConnection.WriteArguments(file, 0, [1], Nfs3Stability.FileSync);
+        var record = RpcSocket.Marked(RpcSocket.Call(Xid, Nfs3Protocol.Program, 3, (uint)Nfs3Procedure.Write, write, Client.Credentials));
+        Store.HoldCommits();
+        await Client.Socket.SendAsync([.. record, .. record]);
+        await Client.CallAsync(Nfs3Procedure.Null, []);
+        Store.ReleaseCommits();
+
+        Assert.That((await Client.Socket.ReplyAsync()).Header.Xid, Is.EqualTo(Xid));
+        Assert.That((await Client.WriteAsync(file, 1, [2])).Status, Is.EqualTo(Nfs3Status.Ok), "The next reply is not that of the copy.");
+    }
+
+    [Test]
+    public async Task A_write_that_has_failed_or_has_other_content_runs_again()
+    {
+        var file = await PrepareAsync();
+        Store.Interfere = _ => new StoreInterference(StoreOutcome.NoSpace);
+        Client.NextXid = Xid;
+        Assert.That((await Client.WriteAsync(file, 0, [1])).Status, Is.EqualTo(Nfs3Status.NoSpace));
+
+        Store.Interfere = null;
+        foreach (var content in (byte[][])[[1], [2]])
+        {
+            Client.NextXid = Xid;
+            await Client.WriteAsync(file, 0, content);
+            Assert.That((await Client.ReadAsync(file, 0, 10)).Content, Is.EqualTo(content));
+        }
     }
 
     private static TestCaseData Case(Nfs3Procedure procedure, Func<Nfs3Handle, Nfs3Handle, byte[]> arguments) =>
