@@ -155,7 +155,7 @@ public sealed class RollingUpgradeTests
     {
         var isRaised = await Poll.UntilAsync(
             async () => (await _cluster.Nasgate.RunAsync(["cluster", "export", "-", .. LabEtcd.Options])).Output.Contains(
-                "\"format\": 10,\n      \"cluster\"", StringComparison.Ordinal),
+                "\"format\": 11,\n      \"cluster\"", StringComparison.Ordinal),
             StepMax);
         Assert.That(isRaised, _cluster.Tails);
 
@@ -163,7 +163,7 @@ public sealed class RollingUpgradeTests
         var (code, output) = await _cluster.Nasgate.Of(_older).RunAsync(
             ["serve", "--id", "late", "--data", directory["late"], "--http-port", "8090", "--https-port", "none", .. LabEtcd.Options]);
         Assert.That(code, Is.EqualTo(2), output);
-        Assert.That(output, Does.Contain("the control plane has the form 10"));
+        Assert.That(output, Does.Contain("the control plane has the form 11"));
     }
 
     private async Task AssertNothingIsLostAsync()
