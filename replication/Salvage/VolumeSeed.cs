@@ -41,6 +41,9 @@ public sealed class VolumeSeed(Guid volume, IRowStore rows, TimeProvider time)
     /// </summary>
     public (Func<IVolumeStore, CancellationToken, Task<bool>> RemoveFilesAsync, Predicate<SliceRef> Has)? LeftOut { get; init; }
 
+    /// <summary>Takes away the access that has ended since the point. It returns false if the store has refused a change.</summary>
+    public Func<IVolumeStore, CancellationToken, Task<bool>>? RestrictAsync { get; init; }
+
     /// <summary>Returns the control record.</summary>
     /// <exception cref="DiskException">A disk is full, or has failed.</exception>
     public async Task<VolumeRecord> WriteAsync(CancellationToken cancellation)
@@ -64,6 +67,7 @@ public sealed class VolumeSeed(Guid volume, IRowStore rows, TimeProvider time)
                 await FreeAsync(store, isLeftOut, cancellation);
             }
 
+            if (RestrictAsync is not null) Require(store, await RestrictAsync(store, cancellation));
             Require(store, await store.WriteBaseAsync(cancellation) is not null);
         }
 

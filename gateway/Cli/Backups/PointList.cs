@@ -36,16 +36,14 @@ internal sealed class PointList(IEnumerable<PointSearch> volumes, DateTimeOffset
         Output.Write(isJson, points, Warnings.Concat(points.Select(Describe).DefaultIfEmpty("There is no point in this time.")));
     }
 
-    // Rounded up, so that --at finds the point by the printed time.
-    private static string Time(DateTimeOffset time) => BackupText.Time(time.AddSeconds(1));
-
     private static string Lack(bool isWhole) => isWhole ? "" : ", only with --partial";
 
-    private static string Describe(PointSpan span) => $"{span.Volume}: {Time(span.From)} to {Time(span.To)}{Lack(span.IsWhole)}";
+    private static string Describe(PointSpan span) =>
+        $"{span.Volume}: {BackupText.PointTime(span.From)} to {BackupText.PointTime(span.To)}{Lack(span.IsWhole)}";
 
     private static string Describe(PointLine point) =>
-        $"{point.Volume}: {point.Point}  {Time(point.Time)}  {StatusTables.Size(point.SentBytes),9} sent{Lack(point.IsWhole)}"
-        + (point.WrongClock is { } stated ? $", its clock said {BackupText.Time(stated)}" : "");
+        $"{point.Volume}: {point.Point}  {BackupText.PointTime(point.Time)}  {StatusTables.Size(point.SentBytes),9} sent"
+        + Lack(point.IsWhole) + (point.WrongClock is { } stated ? $", its clock said {BackupText.Time(stated)}" : "");
 
     /// <summary>Times between which a volume has a point for each minute with changes.</summary>
     private sealed record PointSpan(string Volume, Guid VolumeId, DateTimeOffset From, DateTimeOffset To, bool IsWhole);

@@ -1,5 +1,6 @@
 using System.Net;
 using Gateway.Administration.Api.Transport;
+using Gateway.Cli.Printing;
 using Gateway.Cluster.Extraction;
 using Gateway.Hosting.Following;
 using Gateway.Hosting.Logging;
@@ -93,7 +94,7 @@ internal static class SecondSiteProcess
         foreach (var (name, _, point) in site.Server.Served)
         {
             yield return "";
-            var time = PointInTimeText.Format(point.Time.ToUnixTimeSeconds());
+            var time = BackupText.PointTime(point.Time);
             yield return $"Volume {name} as of {time}{(files.IsStopped(name) ? ", stopped" : "")}:";
             if (files.IsStopped(name)) continue;
             foreach (var path in files.PathsOf(name))

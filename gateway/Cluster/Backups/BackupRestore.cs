@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Gateway.Cluster.Machines;
 using Gateway.Cluster.Records;
 using Gateway.Cluster.Recovery;
+using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Backups;
 using Gateway.Replication.Disks;
@@ -42,6 +43,8 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
 
     /// <summary>Whoever knows the old secret gets nothing from it here. Passwords, tokens and backups are lost with it.</summary>
     public bool HasNewSecret { get; init; }
+
+    private string LatestDirectory => Path.Join(CatalogFiles.RootIn(data), "latest");
 
     /// <exception cref="OperationException">It is not a new or empty directory.</exception>
     public static void RequireEmpty(string data)
@@ -119,7 +122,7 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
     private async Task CompareWithLatestAsync(ClusterSecret secret, CancellationToken stop)
     {
         var points = _volumes.ConvertAll(volume => volume.Point);
-        var later = await LaterRecords.ReadAsync(backup, secret, points, Path.Join(CatalogFiles.RootIn(data), "latest"), stop);
+        var later = await LaterRecords.ReadAsync(backup, secret, points, LatestDirectory, stop);
         foreach (var volume in _volumes)
         {
             var search = later.Latest.Find(search => search.Backup.Volume == volume.Record.VolumeId);
@@ -183,6 +186,10 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
                 _saved = saved;
         }
 
+        var authority = _saved?.Values.Find(SidAuthority.Key) is { } stored ? SidAuthority.Parse(stored.Json) : former.Cluster;
+        var lists = new RevokedLists(name, new SidMap(authority), time, _warnings);
+        if (!Choice.KeepsOldAccess) await lists.ReadAsync(point, LatestDirectory, stop);
+
         var leftOut = new LeftOutFiles(slices, time);
         var seed = new VolumeSeed(id, rows, time)
         {
@@ -193,6 +200,7 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
             DroppedKinds = ClientKinds,
             HistoryFrom = point.Point.Content.HistoryFrom,
             LeftOut = point.Point.Content.LeavesOut ? (leftOut.RemoveAsync, slices.IsLeftOut) : null,
+            RestrictAsync = lists.IsEmpty ? null : lists.ApplyAsync,
         };
         _volumes.Add(new RestoredVolume(name, point.Point, await seed.WriteAsync(stop)));
         if (leftOut.Removed > 0) _warnings.Add($"So volume {name} lacks {CountText.Format(leftOut.Removed, "file")}.");

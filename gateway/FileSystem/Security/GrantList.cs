@@ -42,6 +42,12 @@ internal sealed class GrantList
 
     private IEnumerable<(Trustee Trustee, uint Bits)> Groups => Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group);
 
+    /// <summary>What a user without an entry gets in the best of all groups.</summary>
+    private uint MostBits => Groups.Aggregate(_others, (all, one) => all | one.Bits);
+
+    /// <summary>What a user without an entry gets in any group.</summary>
+    private uint LeastBits => Groups.Aggregate(_others, (all, one) => all & one.Bits);
+
     /// <summary>Null if the trustee is not listed.</summary>
     public uint? Find(Trustee trustee)
     {
@@ -67,9 +73,31 @@ internal sealed class GrantList
     /// <summary>True if nobody gets one of these rights who lacks it in the other list, whatever their groups are.</summary>
     public bool IsWithin(GrantList other, uint rights)
     {
-        var most = Groups.Aggregate(_others, (all, one) => all | one.Bits);
-        var least = other.Groups.Aggregate(other._others, (all, one) => all & one.Bits);
+        var (most, least) = (MostBits, other.LeastBits);
         return Entries.Concat(other.Entries).All(one => ((Find(one.Trustee) ?? most) & ~(other.Find(one.Trustee) ?? least) & rights) == 0);
+    }
+
+    /// <summary>The changes after which nobody gets more than both this list and the other one give, whatever their groups are.</summary>
+    public List<Grant> NarrowTo(GrantList other)
+    {
+        var (least, otherLeast) = (LeastBits, other.LeastBits);
+        var everyone = Grant.LevelOf(_others & other._others);
+        var (grants, most) = (new List<Grant>(), everyone);
+
+        // Everyone and the groups come first, because a user who loses the entry gets what they have.
+        foreach (var trustee in Trustees.Union(other.Trustees).OrderByDescending(trustee => trustee.Kind))
+        {
+            var (own, others) = (Find(trustee), other.Find(trustee));
+            var level = Grant.LevelOf((own ?? least) & (others ?? otherLeast));
+            var isListedOnce = own is null || others is null;
+            var unlisted = trustee.Kind == TrusteeKind.User ? most : everyone;
+            var needsEntry = !isListedOnce || level > everyone || Grant.LevelOf(own ?? others ?? 0) < unlisted;
+            if (trustee.Kind == TrusteeKind.Group && level > most) most = level;
+            if (!needsEntry && own is not null) grants.Add(new Grant(trustee, null));
+            if (needsEntry && (own is not { } bits || level < Grant.LevelOf(bits))) grants.Add(new Grant(trustee, level));
+        }
+
+        return grants;
     }
 
     /// <summary>Entries for those on the list above, with what they get here as "everyone" whatever their groups are.</summary>

@@ -124,6 +124,33 @@ public sealed class EarlierPointTests : FireFixture
     }
 
     [Test]
+    public async Task People_who_were_taken_off_a_share_since_stay_off()
+    {
+        string before;
+        await using (await StartAsync())
+        {
+            await AddBackupAsync();
+            foreach (var user in (string[])["ann", "bob", "carl", "eve"]) await CallAsync($"user add {user} --password-stdin", Password);
+            await CallAsync("share add accounts --write ann --write bob --write carl");
+            await CallAsync("share add open --write ann");
+            before = await SyncAsync();
+
+            await CallAsync("share set accounts --remove carl --read bob --write eve --yes");
+            await CallAsync("share set open --write eve --yes");
+            await CallAsync("backup sync");
+        }
+
+        Burn();
+        Assert.That(await ReadAsync("restore", $"--point {before}"), Does.Contain("lost access to /accounts in").And.Not.Contain("/open"));
+        await using (await StartAsync())
+            Assert.That(await CallAsync("share show accounts"), Does.Match(@"write: +ann\b(?!,)").And.Match("read: +bob").And.Not.Match("carl|eve"));
+
+        Burn();
+        await ReadAsync("restore", $"--point {before} --old-access");
+        await using (await StartAsync()) Assert.That(await CallAsync("share show accounts"), Does.Contain("carl"));
+    }
+
+    [Test]
     public async Task Points_are_listed_one_by_one_and_named_by_their_ids()
     {
         List<string> ids = [];
@@ -140,7 +167,8 @@ public sealed class EarlierPointTests : FireFixture
         Assert.That(await ReadAsync("points", "--all"), Does.Match($@"files: {ids[1]}  \S+ +[\d.]+ \w+ sent\n"));
         Assert.That(await ReadAsync("points", "--since 1h --at 2020-01-01T00:00:00Z"), Does.Contain("no point in this time"));
         var target = Path.Join(Outside, "second");
-        await ReadAsync("extract", $"{target} --point {ids[1].ToUpperInvariant()}");
+        var listed = (await ReadAsync("points", "--all")).Split($"{ids[1]}  ")[1].Split(' ')[0];
+        Assert.That(await ReadAsync("extract", $"{target} --point {ids[1].ToUpperInvariant()}"), Does.Contain($"as of {listed}."));
         Assert.That(await File.ReadAllTextAsync(Path.Join(target, "plan")), Is.EqualTo("second"));
         Assert.That(await ReadAsync("extract", $"{target}2 --point 0123456789ab", ExitCode.Failure), Does.Contain("has no point 0123456789ab"));
         Assert.That(await ReadAsync("extract", $"{target}2 --point yesterday", ExitCode.Usage), Does.Contain("12 hex digits"));

@@ -1,0 +1,101 @@
+using Gateway.FileSystem;
+using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Grants;
+using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
+using Gateway.FileSystem.Trees;
+using Gateway.Replication.Backups;
+using Gateway.Replication.Rows;
+using Gateway.Replication.Store;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Gateway.Cluster.Backups;
+
+/// <summary>
+/// Keeps those out of an earlier state of a volume who were taken off the list of a share since. That list is in the rows of the volume,
+/// and limits all below its folder (ADR 56). The later rows may be forged, so they only take access away, and cannot make a restore fail.
+/// </summary>
+/// <param name="warnings">Gets a sentence about each difference.</param>
+internal sealed class RevokedLists(string volume, SidMap sids, TimeProvider time, List<string> warnings)
+{
+    /// <summary>Far more than a cluster has shares.</summary>
+    private const int FoldersMax = 10_000;
+
+    private readonly List<(InodeId Folder, InodePermissions Permissions)> _later = [];
+
+    public bool IsEmpty => _later.Count == 0;
+
+    /// <summary>Rebuilds the rows of the latest point, unless that is the chosen one.</summary>
+    /// <param name="scratch">A directory that it may create and delete.</param>
+    /// <exception cref="BackupException">The target does not answer.</exception>
+    public async Task ReadAsync(FoundPoint chosen, string scratch, CancellationToken cancellation)
+    {
+        try
+        {
+            var search = await PointSearch.OpenAsync(chosen.Backup, null, cancellation);
+            var latest = search is null ? null : await search.FindAsync(mayBePartial: true, cancellation);
+            if (latest is null || latest.Id <= chosen.Id) return;
+
+            await using var point = new OpenedPoint(scratch, time, _ => { });
+            await point.LoadAsync(Guid.Empty, latest, cancellation);
+            using var rows = point.OpenRows();
+            ReadLimits(rows);
+        }
+        catch (Exception error) when (error is InvalidDataException
+            or BackupException { Fault: BackupFault.Damaged or BackupFault.TooNew or BackupFault.Full })
+        {
+            warnings.Add($"People who were taken off a share of volume {volume} later may be back: {error.Message.TrimEnd('.')}.");
+        }
+    }
+
+    /// <summary>False if the store has refused a change.</summary>
+    public async Task<bool> ApplyAsync(IVolumeStore store, CancellationToken cancellation)
+    {
+        var options = new FileTreeOptions { BackgroundPeriod = TimeSpan.Zero };
+        await using var tree = await FileTree.OpenAsync(store, options, time, NullLogger.Instance, null, sids, cancellation);
+        foreach (var (folder, later) in _later)
+        {
+            if (Compare(store, folder, later) is not { } job) continue;
+
+            var status = (await tree.Mutations.RunAsync(new GrantMutation(tree.Mutations.Volume, folder, job), cancellation)).Status;
+            if (status is not (FileStatus.Ok or FileStatus.TooManyLinks)) return false;
+
+            var outcome = status == FileStatus.Ok ? "and that stays so" : "but they are back, because its list is too long";
+            warnings.Add(PlainText.Of($"People lost access to {job.Path} in volume {volume} later, {outcome}."));
+        }
+
+        return true;
+    }
+
+    // Null if the later list takes nothing away.
+    private PermissionJob? Compare(IVolumeStore store, InodeId folder, InodePermissions later)
+    {
+        using var rows = store.OpenSnapshot();
+        if (!InodeRows.TryGet(rows, folder, out var inode) || !inode.IsDirectory) return null;
+
+        var earlier = InodePermissions.Read(rows, folder.Number, inode);
+        var job = new PermissionJob(folder, InodePath.Of(rows, folder.Number))
+        {
+            Grants = earlier.ToList(sids).NarrowTo(later.ToList(sids)),
+            Limit = earlier.Limit == ShareLimit.None ? later.Limit : ShareLimit.None,
+            TakesTop = earlier.Uid != 0 && later.Uid != earlier.Uid,
+        };
+        return job.ChangesLists || job.TakesTop ? job : null;
+    }
+
+    private void ReadLimits(IRowReader rows)
+    {
+        if (!rows.TryGet(RowKeys.Limits, out _)) return;
+
+        using var cursor = rows.OpenCursor();
+        for (var more = cursor.Seek([RowKeys.InodePrefix]); more && cursor.Key[0] == RowKeys.InodePrefix; more = cursor.MoveNext())
+        {
+            if (Inode.Read(cursor.Value) is not { IsDirectory: true, Limit: not ShareLimit.None } inode) continue;
+            if (_later.Count == FoldersMax || cursor.Key.Length != RowKeys.OneNumberBytes)
+                throw new InvalidDataException("the latest point has lists that no cluster makes");
+
+            var number = RowKeys.FirstNumber(cursor.Key);
+            _later.Add((new InodeId(number, inode.Generation), InodePermissions.Read(rows, number, inode)));
+        }
+    }
+}
