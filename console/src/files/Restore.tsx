@@ -13,6 +13,8 @@ export const Restorable = createContext(true);
 const pathsMax = 8;
 const order = ["removed", "changed", "moved", "added"];
 
+const hasChanges = (of: Difference) => of.added + of.changed + of.removed + (of.moved ?? 0) + (of.permissions ?? 0) > 0;
+
 function Permissions({ of }: { of: Difference }) {
   const total = of.permissions ?? 0;
   const paths = (of.permissionPaths ?? []).slice(0, pathsMax);
@@ -64,8 +66,8 @@ function Changes({ of }: { of: Difference }) {
       {!!of.dropped && (
         <>
           <p>
-            <strong>Not restored, because that version was dropped when space was short: {count(of.dropped, "file")}.</strong> These stay as
-            they are. Try an earlier time, a snapshot or a backup.
+            <strong>Not restored, because that version was dropped when space was short: {count(of.dropped, "file")}.</strong> Present files
+            of these names stay. Try a time before or after that burst of saves, a snapshot or a backup.
           </p>
           <ul>
             {of.droppedPaths?.map((path) => (
@@ -112,7 +114,7 @@ function restore(volume: string, path: string, at: string, difference: Differenc
         <>
           <p>Restored {count(done.files, "file")}.</p>
           {done.difference && <Changes of={done.difference} />}
-          {done.difference?.replaces && (
+          {done.difference?.replaces && hasChanges(done.difference) && (
             <p>
               The previous state is in the history at {moment(done.undo)}.{" "}
               <Restore label="Undo" volume={volume} path={path} at={utc(done.undo)} />

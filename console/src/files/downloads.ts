@@ -1,4 +1,4 @@
-import { type Api, addressOf, ask, url } from "../api";
+import { type Api, addressOf, ask, send, url } from "../api";
 
 export const save = (href: string, name = "") => Object.assign(document.createElement("a"), { href, download: name }).click();
 
@@ -6,6 +6,8 @@ const ticketFor = async (volume: string, path: string, at: string) =>
   (await ask<Api["Ticket"]>(url`POST volumes/${volume}/tickets?path=${path}&at=${at}`)).code;
 
 export async function download(volume: string, path: string, at: string) {
+  // The browser would show nothing for a version that the history has dropped.
+  if (at) await (await send(url`GET volumes/${volume}/content?path=${path}&at=${at}`)).body?.cancel();
   save(addressOf(url`volumes/${volume}/content?path=${path}&at=${at}&ticket=${await ticketFor(volume, path, at)}`));
 }
 

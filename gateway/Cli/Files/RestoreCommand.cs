@@ -52,11 +52,14 @@ internal sealed class RestoreCommand(Verbs verbs)
     {
         if (difference is not { Dropped: > 0, DroppedPaths: { } paths }) yield break;
 
-        yield return $"Not restored, because that version was dropped when space was short: {CountText.Format(difference.Dropped, "file")}";
+        yield return DescribeDropped(difference.Dropped);
         foreach (var path in paths) yield return $"  {PlainText.Of(path)}";
         if (difference.Dropped > paths.Count) yield return Text($"  and {difference.Dropped - paths.Count:N0} more");
-        yield return "These stay as they are. Try an earlier time, a snapshot or a backup.";
+        yield return "Present files of these names stay. Try a time before or after that burst of saves, a snapshot or a backup.";
     }
+
+    private static string DescribeDropped(long files) =>
+        $"Not restored, because that version was dropped when space was short: {CountText.Format(files, "file")}";
 
     private static IEnumerable<string> SummarizePermissions(RestoreDifference difference)
     {
@@ -115,6 +118,7 @@ internal sealed class RestoreCommand(Verbs verbs)
         var done = await new JobWait(run, run.Volume).AskAsync($"POST volumes/{run.Volume}/restore", restore, job =>
             job.State == JobState.Done && (resumed = job.Restore) is { } one ? new Restored(one.Files, one.At, job.Undo!.Value) : null);
         var seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
+        run.HasFailed = (done.Difference?.Dropped ?? resumed?.Dropped) > 0;
         if (done is { Files: 0, Difference: { Added: 0, Changed: 0, Removed: 0, Moved: 0 } and ({ Skipped: > 0 } or { Dropped: > 0 }) })
         {
             run.Report(done, [.. Summarize(done.Difference, "Nothing was restored")]);
@@ -123,6 +127,7 @@ internal sealed class RestoreCommand(Verbs verbs)
 
         var what = restore.To is null ? $"Restored {path}" : $"Restored {path} to {restore.To}";
         List<string> lines = [Text($"{what} as of {done.At:u} ({CountText.Format(done.Files, "file")}, {seconds:0.0} s).")];
+        if (resumed is { Dropped: > 0 }) lines.Add(DescribeDropped(resumed.Dropped));
         if (restore.To is null)
         {
             if (done.Difference is { } difference) lines.AddRange(Summarize(difference, "Files and directories"));

@@ -39,6 +39,7 @@ internal sealed class JobCommands(Verbs verbs)
         [
             ("job", job.Id), ("kind", job.Kind), ("path", job.Path), ("as of", job.Restore?.At), ("state", job.State),
             ("problem", job.Problem), ("progress", JobText.Progress(job)), ("began", job.Began), ("ended", job.Ended),
+            ("not restored", job.Restore?.Absent + job.Restore?.Dropped is > 0 and { } left ? CountText.Format(left, "file") : null),
         ];
         foreach (var line in TextTable.FormatFields([.. fields.Where(one => one.Value is not null)])) console.WriteLine(PlainText.Of(line));
         if (job.Verify is { } report) VerifyTables.Write(console, report);

@@ -123,8 +123,8 @@ internal sealed class StatusAlerts
 
         yield return AlertRule.WriterRefused.Raise(
             volume.Name, PlainText.Of($"Volume {volume.Name} refuses the writes of {string.Join("; ", writers)}, to keep its history"),
-            "Check what that computer has changed. If it is ransomware, disconnect it and restore the files. If the changes are wanted, "
-            + $"add space, or give up the history of the last three days: nasgate history release --volume {volume.Name}");
+            "Check with nasgate audit what that computer has changed. If it is ransomware, disconnect it and restore the files. When the "
+            + $"files are right, add space, or give up the history of the last three days: nasgate history release --volume {volume.Name}");
     }
 
     private static Alert Shortened(VolumeReport volume, HistoryReport history) => AlertRule.HistoryShortened.Raise(

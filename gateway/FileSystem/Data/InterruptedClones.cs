@@ -41,7 +41,7 @@ internal sealed class InterruptedClones(IVolumeStore store, FileContent content,
         }
     }
 
-    /// <summary>If the store refuses the rest, it refuses the writers that have waited too, and the next owner finishes the clone.</summary>
+    /// <summary>If the store refuses the rest, it also refuses the waiting writers, and the next owner finishes the clone.</summary>
     public async ValueTask DisposeAsync()
     {
         await FinishAsync();

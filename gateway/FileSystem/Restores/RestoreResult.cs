@@ -47,6 +47,9 @@ internal sealed record RestoreSummary(long Second, bool Replaces, bool KeepsPerm
     /// <inheritdoc cref="RestoreChanges.Absent"/>
     public long Absent { get; init; }
 
+    /// <inheritdoc cref="RestoreChanges.Dropped"/>
+    public long Dropped { get; init; }
+
     public static RestoreSummary Of(JobRecord job) => JsonSerializer.Deserialize<RestoreSummary>(job.Detail!, JsonSerializerOptions.Web)!;
 
     public string ToJson() => JsonSerializer.Serialize(this, JsonSerializerOptions.Web);

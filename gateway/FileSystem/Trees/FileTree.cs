@@ -126,6 +126,15 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         return History?.TryOpen(handle, out past, out inode) == true;
     }
 
+    /// <summary>True if this is an earlier state, and the history has given up a part of the file.</summary>
+    internal bool IsDropped(InodeId file)
+    {
+        if (Origin?.Time is null) return false;
+        using var present = Origin.Trees.Present.Store.OpenSnapshot();
+        using var past = Store.OpenSnapshot();
+        return DroppedVersions.Contains(present, past, file.Number);
+    }
+
     /// <summary>Runs one round of the background work.</summary>
     public Task RunBackgroundRoundAsync() => _background.RunRoundAsync();
 

@@ -253,8 +253,12 @@ internal sealed class TreeRestore : IAsyncDisposable
 
         public override (long Done, long Total) Progress => _run?.Progress ?? default;
 
-        public override string Detail =>
-            (RestoreSummary.Of(Record) with { Files = _run?.Changes.Files ?? 0, Absent = _run?.Changes.Absent ?? 0 }).ToJson();
+        public override string Detail => (RestoreSummary.Of(Record) with
+        {
+            Files = _run?.Changes.Files ?? 0,
+            Absent = _run?.Changes.Absent ?? 0,
+            Dropped = _run?.Changes.Dropped ?? 0,
+        }).ToJson();
 
         private bool IsResumed { get; } = found is null;
 

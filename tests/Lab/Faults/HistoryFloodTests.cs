@@ -65,7 +65,10 @@ public sealed class HistoryFloodTests
         var (code, output) = await _nasgate.RunAsync("file", "get", "/draft", "--at", times[1]);
         Assert.That(code, Is.Not.Zero);
         Assert.That(output, Does.Contain("this version was dropped"));
-        Assert.That(await _nasgate.RequireAsync("restore", "/draft", "--at", times[1]), Does.Contain("that version was dropped").And.Contain("  /draft"));
+        (code, output) = await _nasgate.RunAsync("restore", "/draft", "--at", times[1]);
+        Assert.That(code, Is.EqualTo(1));
+        Assert.That(output, Does.Contain("that version was dropped").And.Contain("  /draft"));
+        Assert.That(await _nasgate.RequireAsync("job", "show", "1"), Does.Match("not restored: +1 file"));
         await CheckAnnAsync();
     }
 

@@ -14,6 +14,9 @@ internal static class Download
 
         // The size is known only after a read, which makes an SMB client write what it has cached.
         file = (await ReadAsync(0, 1)).Attributes ?? file;
+
+        // Once the headers are sent, a download can only break off.
+        if (visit.Current.Tree.IsDropped(file.Inode)) ApiException.Require(FileStatus.VersionDropped, path);
         var (offset, end) = DownloadHeaders.Write(call.Http, path.TrimEnd('/').Split('/')[^1], file);
         while (offset < end && !HttpMethods.IsHead(call.Http.Request.Method))
         {

@@ -62,7 +62,7 @@ internal static class JobRoutes
     {
         var mask = new PathMask(call);
         var restore = job.Kind == JobKind.Restore && RestoreSummary.Of(job) is (var second, var replaces, var keeps, var files) one
-            ? new RestoreJobReport(DateTimeOffset.FromUnixTimeSeconds(second), replaces, keeps, files, one.Point, one.Absent)
+            ? new RestoreJobReport(DateTimeOffset.FromUnixTimeSeconds(second), replaces, keeps, files, one.Point, one.Absent, one.Dropped)
             : null;
         return new JobReport(
             job.Id, job.Kind, job.Path.Length == 0 ? "/" : mask.Apply(call["volume"], job.Path), job.State, job.Began, job.Ended, job.Done,
@@ -102,5 +102,6 @@ internal sealed record JobReport(
 /// <param name="Files">When it is done: all files and links that the path has.</param>
 /// <param name="Point">The id of the point, if it reads a backup.</param>
 /// <param name="Absent">Files that are not restored, because the backup lacks their content.</param>
+/// <param name="Dropped">Files that are not restored, because the history has dropped that version.</param>
 internal sealed record RestoreJobReport(
-    DateTimeOffset At, bool Replaces, bool KeepsPermissions, long Files, string? Point = null, long Absent = 0);
+    DateTimeOffset At, bool Replaces, bool KeepsPermissions, long Files, string? Point = null, long Absent = 0, long Dropped = 0);

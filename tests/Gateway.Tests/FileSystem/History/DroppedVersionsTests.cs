@@ -32,8 +32,10 @@ public sealed class DroppedVersionsTests : HistoryFixture
     [Test]
     public async Task It_says_so_and_is_no_damage()
     {
+        Assert.That(Tree.History!.At(_time)!.IsDropped(_file), Is.False);
         await DropAsync(_second);
-        var read = await Tree.History!.At(_time)!.Reader.ReadAsync(_file, 0, new byte[2 * Size], Root, DataAccess.OwnerOverride);
+        Assert.That((Tree.History.At(_time)!.IsDropped(_file), Tree.IsDropped(_file)), Is.EqualTo((true, false)));
+        var read = await Tree.History.At(_time)!.Reader.ReadAsync(_file, 0, new byte[2 * Size], Root, DataAccess.OwnerOverride);
         Assert.That((read.Status, read.Bytes), Is.EqualTo((FileStatus.VersionDropped, 0)));
         Assert.That(Tree.History.FindUnreadable(new HashSet<SliceId>(), null, default), Is.Empty);
     }
