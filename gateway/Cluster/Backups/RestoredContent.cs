@@ -31,30 +31,14 @@ internal sealed class RestoredContent(BackupSite site, Guid volume) : IRestoredC
 
     public static string DirectoryOf(string data, Guid volume) => Path.Join(CatalogFiles.RootIn(data), "restored", $"{volume:D}");
 
-    public async Task<(StoreOutcome Outcome, byte[]? Content)> ReadAsync(SliceRef slice, bool isBulk, CancellationToken cancellation)
-    {
-        using var patience = new CancellationTokenSource(isBulk ? Timeout.InfiniteTimeSpan : ClientWaitMax, site.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellation);
-        try
-        {
-            var content = await OpenAsync().WaitAsync(either.Token) is { } slices
-                ? await slices.ReadAsync(slice, isBulk, either.Token)
-                : null;
-            Problem = null;
-            return (content is null ? StoreOutcome.Damaged : StoreOutcome.Ok, content);
-        }
-        catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
-        {
-            cancellation.ThrowIfCancellationRequested();
-        }
-        catch (Exception error) when (error is BackupException or ControlPlaneException or StartException or OperationException
-            or FormatException or IOException or UnauthorizedAccessException or DiskException or LmdbException)
-        {
-            if (Problem != error.Message) Log.RestoreWaits(site.Logger, _location, error.Message);
-            Problem = error.Message;
-        }
+    public Task<(StoreOutcome Outcome, byte[]? Content)> ReadAsync(SliceRef slice, bool isBulk, CancellationToken cancellation) =>
+        UseAsync((backup, waiting) => backup.ReadAsync(slice, isBulk, waiting), isBulk, cancellation);
 
-        return (StoreOutcome.Unavailable, null);
+    public async Task<SliceRef[]?> FindLackingAsync(SliceRef[] slices, CancellationToken cancellation)
+    {
+        var (outcome, lacking) = await UseAsync(
+            (backup, _) => Task.FromResult<SliceRef[]?>(Array.FindAll(slices, slice => !backup.Has(slice))), isBulk: true, cancellation);
+        return outcome == StoreOutcome.Unavailable ? null : lacking ?? slices;
     }
 
     /// <summary>The place or the access key has changed. The next read opens the backup again.</summary>
@@ -78,6 +62,32 @@ internal sealed class RestoredContent(BackupSite site, Guid volume) : IRestoredC
         await _closing.CancelAsync();
         await CloseAsync(opening);
         _closing.Dispose();
+    }
+
+    private async Task<(StoreOutcome Outcome, T? Content)> UseAsync<T>(
+        Func<BackupSlices, CancellationToken, Task<T?>> read, bool isBulk, CancellationToken cancellation)
+        where T : class
+    {
+        using var patience = new CancellationTokenSource(isBulk ? Timeout.InfiniteTimeSpan : ClientWaitMax, site.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellation);
+        try
+        {
+            var content = await OpenAsync().WaitAsync(either.Token) is { } slices ? await read(slices, either.Token) : null;
+            Problem = null;
+            return (content is null ? StoreOutcome.Damaged : StoreOutcome.Ok, content);
+        }
+        catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+        }
+        catch (Exception error) when (error is BackupException or ControlPlaneException or StartException or OperationException
+            or FormatException or IOException or UnauthorizedAccessException or DiskException or LmdbException)
+        {
+            if (Problem != error.Message) Log.RestoreWaits(site.Logger, _location, error.Message);
+            Problem = error.Message;
+        }
+
+        return (StoreOutcome.Unavailable, null);
     }
 
     private Task<BackupSlices?> OpenAsync()

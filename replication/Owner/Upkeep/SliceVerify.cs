@@ -16,6 +16,9 @@ internal sealed class SliceVerify(
 
     public UnreadableSlices Unreadable { get; } = new(peers, store);
 
+    /// <summary>The backup that a restored volume still reads. Null if there is none, or it does not answer.</summary>
+    public IRestoredContent? Restored { get; set; }
+
     public long Checked { get; private set; }
 
     public long Spilled { get; private set; }
@@ -103,10 +106,8 @@ internal sealed class SliceVerify(
 
         var intact = new int[slices.Length];
         await Task.WhenAll(nodes.Peers.Select(AskAsync));
-        for (var at = 0; at < slices.Length; at++)
-        {
-            if (intact[at] < nodes.DataColumns) Unreadable.Note(nodes, slices[at]);
-        }
+        SliceRef[] scarce = [.. slices.Where((_, at) => intact[at] < nodes.DataColumns)];
+        foreach (var slice in await ExceptRestoredAsync(scarce, cancellation)) Unreadable.Note(nodes, slice);
 
         async Task AskAsync(NodePeer peer)
         {
@@ -124,6 +125,18 @@ internal sealed class SliceVerify(
                 Compare(peer, slices[at], stored[at], copies[at]);
             }
         }
+    }
+
+    // What heal has not copied back yet is missing on the nodes, but clients can read it.
+    private async Task<IEnumerable<SliceRef>> ExceptRestoredAsync(SliceRef[] slices, CancellationToken cancellation)
+    {
+        var earlier = Array.FindAll(slices, slice => slice.Id.Epoch < peers.Record.RestoredBefore);
+        if (Restored is null || earlier.Length == 0) return slices;
+        if (await Restored.FindLackingAsync(earlier, cancellation) is { } lacking) return slices.Except(earlier).Concat(lacking);
+
+        // Each further attempt would wait for the backup again.
+        Restored = null;
+        return slices;
     }
 
     // All rows of a spilled slice are committed before an entry refers to the slice, and they are deleted together. So either

@@ -45,7 +45,7 @@ public sealed record VerifyResult
 /// of spilled slices. Slices that a node lacks or has damaged become owed to it, so heal repairs them at once.
 /// </summary>
 internal sealed class Verify(
-    VolumeEpoch volume, VolumePeers peers, OwedSlices owed, IVolumeStore store, TimeProvider time)
+    VolumeEpoch volume, VolumePeers peers, OwedSlices owed, IVolumeStore store, IRestoredContent? restored, TimeProvider time)
 {
     private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(10);
@@ -58,7 +58,7 @@ internal sealed class Verify(
     {
         var entries = 0L;
         var differences = new Differences();
-        var slices = new SliceVerify(volume, peers, owed, store, differences, time);
+        var slices = new SliceVerify(volume, peers, owed, store, differences, time) { Restored = restored };
         await WaitForLinksAsync(cancellation);
         foreach (var peer in peers.Voters.Where(peer => !peer.IsUp)) differences.NoteUnreachable(peer);
         await slices.CompareFromAsync(only, progress, cancellation);

@@ -20,6 +20,7 @@ internal sealed class VolumeWork : IAsyncDisposable
     private readonly Housekeeping _housekeeping;
     private readonly RecoveredVolume _recovered;
     private readonly IVolumeStore _store;
+    private readonly IRestoredContent? _restored;
     private readonly SpillDrain _drain;
     private readonly string _volume;
     private readonly TimeProvider _time;
@@ -39,6 +40,7 @@ internal sealed class VolumeWork : IAsyncDisposable
         TimeProvider time,
         ILogger logger)
     {
+        _restored = options.Restored;
         (_peers, _housekeeping, _volume, _time, _logger) = (peers, housekeeping, options.Volume, time, logger);
         (_recovered, _store) = (recovered, store);
         Heal = new Heal(recovered, peers, options, time, logger);
@@ -127,7 +129,8 @@ internal sealed class VolumeWork : IAsyncDisposable
 
     public Task<VerifyResult> VerifyAsync(
         IEnumerable<SliceRef>? only, RowSelection? rows, ulong commitIndex, VerifyProgress progress, CancellationToken cancellation) =>
-        new Verify(_recovered.Identity, _peers, _recovered.Owed, _store, _time).RunAsync(only, rows, commitIndex, progress, cancellation);
+        new Verify(_recovered.Identity, _peers, _recovered.Owed, _store, _restored, _time)
+            .RunAsync(only, rows, commitIndex, progress, cancellation);
 
     public async ValueTask DisposeAsync()
     {

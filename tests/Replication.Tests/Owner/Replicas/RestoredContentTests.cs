@@ -12,6 +12,7 @@ public sealed class RestoredContentTests : IRestoredContent, IAsyncDisposable
 {
     private readonly TestCluster _cluster = new();
     private volatile StoreOutcome _answer = StoreOutcome.Unavailable;
+    private StoreOutcome _catalog;
     private VolumeHost _host = null!;
     private SliceRef _slice;
     private byte[] _bytes = [];
@@ -65,6 +66,19 @@ public sealed class RestoredContentTests : IRestoredContent, IAsyncDisposable
         await DropCopiesAsync(later);
         Assert.That(await _host.Owned.BackupSource.ReadSliceAsync(later, 0, bytes, default), Is.EqualTo(StoreOutcome.Damaged));
     }
+
+    [Test]
+    public async Task Verify_calls_a_slice_unreadable_only_if_the_backup_does_not_have_it_either(
+        [Values(StoreOutcome.Ok, StoreOutcome.Damaged, StoreOutcome.Unavailable)] StoreOutcome catalog)
+    {
+        // Reads stay unavailable, so that heal copies nothing back.
+        _catalog = catalog;
+        var result = await _host.VerifyAsync([_slice], default);
+        Assert.That((result.Clean, result.Unreadable.Count), Is.EqualTo((false, catalog == StoreOutcome.Ok ? 0 : 1)));
+    }
+
+    Task<SliceRef[]?> IRestoredContent.FindLackingAsync(SliceRef[] slices, CancellationToken cancellation) =>
+        Task.FromResult<SliceRef[]?>(_catalog switch { StoreOutcome.Ok => [], StoreOutcome.Damaged => slices, _ => null });
 
     Task<(StoreOutcome Outcome, byte[]? Content)> IRestoredContent.ReadAsync(SliceRef slice, bool isBulk, CancellationToken cancellation) =>
         Task.FromResult(_answer is var answer && answer == StoreOutcome.Ok ? (answer, _bytes) : (answer, (byte[]?)null));
