@@ -9,7 +9,6 @@ using Gateway.Network.Sockets;
 using Gateway.Replication.Backups;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Rows;
-using Gateway.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Cli.Processes;

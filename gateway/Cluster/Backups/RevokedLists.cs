@@ -28,13 +28,13 @@ internal sealed class RevokedLists(string volume, SidMap sids, TimeProvider time
     /// <summary>Rebuilds the rows of the latest point, unless that is the chosen one.</summary>
     /// <param name="scratch">A directory that it may create and delete.</param>
     /// <exception cref="BackupException">The target does not answer.</exception>
-    public async Task ReadAsync(FoundPoint chosen, string scratch, CancellationToken cancellation)
+    public async Task ReadAsync(VolumeBackup backup, ObjectId chosen, string scratch, CancellationToken cancellation)
     {
         try
         {
-            var search = await PointSearch.OpenAsync(chosen.Backup, null, cancellation);
+            var search = await PointSearch.OpenAsync(backup, null, cancellation);
             var latest = search is null ? null : await search.FindAsync(mayBePartial: true, cancellation);
-            if (latest is null || latest.Id <= chosen.Id) return;
+            if (latest is null || latest.Id <= chosen) return;
 
             await using var point = new OpenedPoint(scratch, time, _ => { });
             await point.LoadAsync(Guid.Empty, latest, cancellation);
@@ -51,20 +51,46 @@ internal sealed class RevokedLists(string volume, SidMap sids, TimeProvider time
     /// <summary>False if the store has refused a change.</summary>
     public async Task<bool> ApplyAsync(IVolumeStore store, CancellationToken cancellation)
     {
-        var options = new FileTreeOptions { BackgroundPeriod = TimeSpan.Zero };
-        await using var tree = await FileTree.OpenAsync(store, options, time, NullLogger.Instance, null, sids, cancellation);
+        await using var tree = await OpenAsync(store, cancellation);
         foreach (var (folder, later) in _later)
         {
             if (Compare(store, folder, later) is not { } job) continue;
 
             var status = (await tree.Mutations.RunAsync(new GrantMutation(tree.Mutations.Volume, folder, job), cancellation)).Status;
             if (status is not (FileStatus.Ok or FileStatus.TooManyLinks)) return false;
-
-            var outcome = status == FileStatus.Ok ? "and that stays so" : "but they are back, because its list is too long";
-            warnings.Add(PlainText.Of($"People lost access to {job.Path} in volume {volume} later, {outcome}."));
+            Warn(job, isNarrowed: status == FileStatus.Ok);
         }
 
         return true;
+    }
+
+    /// <summary>The same for a copy, whose rows cannot be changed. Returns the store to serve.</summary>
+    public async Task<IVolumeStore> OverlayAsync(IVolumeStore copy, CancellationToken cancellation)
+    {
+        var narrowed = new NarrowedCopy(copy);
+        await using var tree = await OpenAsync(copy, cancellation);
+        foreach (var (folder, later) in _later)
+        {
+            if (Compare(copy, folder, later) is not { } job) continue;
+
+            using var rows = copy.OpenSnapshot();
+            InodeRows.TryGet(rows, folder, out var inode);
+            var before = InodePermissions.Read(rows, folder.Number, inode);
+            var after = new GrantMutation(tree.Mutations.Volume, folder, job).Decide(rows, folder.Number, inode, before);
+            if (after is not null) narrowed.Set(folder.Number, inode, after);
+            Warn(job, isNarrowed: after is not null);
+        }
+
+        return narrowed;
+    }
+
+    private ValueTask<FileTree> OpenAsync(IVolumeStore store, CancellationToken cancellation) => FileTree.OpenAsync(
+        store, new FileTreeOptions { BackgroundPeriod = TimeSpan.Zero }, time, NullLogger.Instance, null, sids, cancellation);
+
+    private void Warn(PermissionJob job, bool isNarrowed)
+    {
+        var outcome = isNarrowed ? "and that stays so" : "but they are back, because its list is too long";
+        warnings.Add(PlainText.Of($"People lost access to {job.Path} in volume {volume} later, {outcome}."));
     }
 
     // Null if the later list takes nothing away.

@@ -89,9 +89,7 @@ internal sealed class GrantList
         {
             var (own, others) = (Find(trustee), other.Find(trustee));
             var level = Grant.LevelOf((own ?? least) & (others ?? otherLeast));
-            var isListedOnce = own is null || others is null;
-            var unlisted = trustee.Kind == TrusteeKind.User ? most : everyone;
-            var needsEntry = !isListedOnce || level > everyone || Grant.LevelOf(own ?? others ?? 0) < unlisted;
+            var needsEntry = level > everyone || !MayBeUnlisted(own, others, trustee.Kind == TrusteeKind.User ? most : everyone);
             if (trustee.Kind == TrusteeKind.Group && level > most) most = level;
             if (!needsEntry && own is not null) grants.Add(new Grant(trustee, null));
             if (needsEntry && (own is not { } bits || level < Grant.LevelOf(bits))) grants.Add(new Grant(trustee, level));
@@ -144,6 +142,10 @@ internal sealed class GrantList
         if (_named.Count > 0) entries.Add(new PosixEntry(PosixTag.Mask, _named.Values.Aggregate(_owningGroup, (all, bits) => all | bits)));
         return PosixAcl.TryMake(entries, out var list) ? list : null;
     }
+
+    // True if only one of two lists has an entry, and that entry gives at least what its trustee gets without it.
+    private static bool MayBeUnlisted(uint? one, uint? other, AccessLevel unlisted) =>
+        (one is null || other is null) && Grant.LevelOf(one ?? other ?? 0) >= unlisted;
 
     private static PosixTag TagOf(Trustee trustee) => trustee.Kind == TrusteeKind.User ? PosixTag.User : PosixTag.Group;
 }

@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Gateway.Cluster.Backups;
 using Gateway.Cluster.Recovery;
+using Gateway.FileSystem.Security;
 using Gateway.Replication.Backups;
 using Gateway.Replication.Links;
 using Microsoft.Extensions.Logging;
@@ -18,6 +19,7 @@ internal sealed class SecondSite : IAsyncDisposable
     private readonly SiteProblems _problems;
     private readonly SiteVolumes _volumes;
     private readonly BackgroundLoop _loop;
+    private readonly List<string> _narrowed = [];
     private (SavedRecords? Records, SiteSettings Settings) _access = (null, new SiteSettings());
     private LaterRecords _later = LaterRecords.None;
     private List<string> _revoked = [];
@@ -37,6 +39,8 @@ internal sealed class SecondSite : IAsyncDisposable
     public ClusterSecret Secret { get; }
 
     public SiteServer Server => _server!;
+
+    private string LatestDirectory => Path.Join(_options.CacheDirectory, "latest");
 
     /// <summary>Brings the mirror up to date, and loads the volumes. No port is open yet.</summary>
     /// <exception cref="BackupException">No volume can be served.</exception>
@@ -59,10 +63,11 @@ internal sealed class SecondSite : IAsyncDisposable
             if (options.Choice is { KeepsOldAccess: false } and not { At: null, Volume: null })
             {
                 var points = site._volumes.All.Select(volume => volume.Store.Point).OfType<BackupPoint>();
-                site._later = await LaterRecords.ReadAsync(backup, site.Secret, points, Path.Join(options.CacheDirectory, "latest"), stop);
+                site._later = await LaterRecords.ReadAsync(backup, site.Secret, points, site.LatestDirectory, stop);
             }
 
             var authority = SiteSettings.Read(site._volumes.Records!, site.Secret).Authority ?? site.Secret.Cluster;
+            if (options.Choice is { KeepsOldAccess: false, At: not null }) await site.NarrowListsAsync(new SidMap(authority), stop);
             site._server = new SiteServer(options.Gateway, site.Secret, authority, loops, loggers);
             return site;
         }
@@ -95,7 +100,7 @@ internal sealed class SecondSite : IAsyncDisposable
             foreach (var warning in warnings) yield return warning;
         }
 
-        foreach (var warning in _revoked) yield return warning;
+        foreach (var warning in _revoked.Concat(_narrowed)) yield return warning;
     }
 
     public void Follow() => _loop.Start(_options.Period, StepAsync);
@@ -114,6 +119,16 @@ internal sealed class SecondSite : IAsyncDisposable
         throw _volumes.All.Any(volume => volume.Store.Point is not null)
             ? new BackupException(BackupFault.NotFound, "the exports and shares of this state are unknown, so nobody could use it")
             : _options.Choice.Explain(first);
+    }
+
+    private async Task NarrowListsAsync(SidMap sids, CancellationToken stop)
+    {
+        foreach (var (name, volume) in _volumes.ListNamed())
+        {
+            var lists = new RevokedLists(name, sids, _options.Choice.Time, _narrowed);
+            await lists.ReadAsync(volume.Search.Backup, volume.Store.Point!.Chain.Last, LatestDirectory, stop);
+            if (!lists.IsEmpty) volume.Served = await lists.OverlayAsync(volume.Store, stop);
+        }
     }
 
     private async Task StepAsync(CancellationToken stop)

@@ -72,7 +72,7 @@ internal sealed class SiteServer : IAsyncDisposable
     {
         if (_served.ContainsKey(name)) return;
         Files.Declare(name);
-        await Files.OpenAsync(name, volume.Store, stop);
+        await Files.OpenAsync(name, volume.Served, stop);
         _served[name] = (volume, volume.Store.Point!);
         Log.ServesPoint(_logger, name, volume.Store.Point!.Time);
     }

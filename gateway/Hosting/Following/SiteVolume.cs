@@ -13,6 +13,9 @@ internal sealed record SiteVolume(PointSearch Search, FollowedVolume Store)
 
     public Guid Id => Search.Backup.Volume;
 
+    /// <summary>What clients get. At an earlier time, it admits nobody who was taken off a share since.</summary>
+    public IVolumeStore Served { get; set; } = Store;
+
     /// <summary>The last that could be read; null if there was none.</summary>
     public SavedRecords? Records { get; private set; }
 

@@ -159,6 +159,28 @@ public sealed class SecondSiteTests : SecondSiteFixture
     }
 
     [Test]
+    public async Task At_an_earlier_time_a_share_admits_nobody_who_was_taken_off_it_since()
+    {
+        await using var first = Up();
+        await BackUpAsync();
+        await CallAsync("user add bob --password-stdin", Password);
+        await CallAsync("share add accounts --write ann --write bob");
+        using var original = await MountAsync();
+        original.Write(original.Create(Find(original, "accounts"), "pay").Handle!.Value, 0, [1, 2, 3], Nfs3Stability.FileSync);
+        await SyncAsync();
+        var early = await PassSecondAsync();
+        await CallAsync("share set accounts --remove bob --yes");
+        await SyncAsync();
+
+        await using var site = await ServeAsync(new PointChoice(early));
+        using var ann = LogOn();
+        using var bob = LogOn("bob");
+        Assert.That(ann.ReadAll(@"accounts\pay", 3), Has.Length.EqualTo(3));
+        Assert.That(() => bob.ReadAll(@"accounts\pay", 3), Throws.TypeOf<SmbStatusException>().With.Property("Status").EqualTo(NtStatus.AccessDenied));
+        Assert.That(Printed.ToString(), Does.Contain("lost access to /accounts"));
+    }
+
+    [Test]
     public async Task It_has_snapshots_and_history_also_those_that_come_later()
     {
         await using var first = Up();
