@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
+using Gateway.Lab.Life.Clients;
 using Gateway.Protocol.Nfs3;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
@@ -106,6 +107,24 @@ public sealed class ConsoleFileTests : ConsoleFixture
         await Expect(Console.Card("Uploads")).ToHaveCountAsync(0);
         Assert.That(await Nasgate.ShellAsync("nasgate file get /chosen --zip | grep -ac project/a/b/119.txt"), Does.Not.StartWith("0"));
         Assert.That(await Nasgate.ShellAsync("nasgate file usage /chosen"), Does.Match(@"120 +project/"));
+    }
+
+    [Test]
+    public async Task An_earlier_version_is_downloaded_or_its_refusal_is_shown()
+    {
+        await Nasgate.ShellAsync("nasgate file mkdir /drafts; echo first | nasgate file put /drafts/plan");
+        var at = await Office.PassSecondAsync();
+        await Nasgate.ShellAsync("echo second | nasgate file put /drafts/plan --replace");
+        await Console.Page.GotoAsync($"{Address}/#/snapshots?path=/drafts&at={at}");
+        var row = Console.Row("Earlier versions", "plan");
+
+        var download = await Console.Page.RunAndWaitForDownloadAsync(() => ConsolePage.PressAsync(row, "Download"));
+        Assert.That(await File.ReadAllTextAsync(await download.PathAsync()), Is.EqualTo("first\n"));
+
+        await Console.Page.RouteAsync(
+            address => address.Contains("/content?"), route => route.FulfillAsync(new() { Status = 404, Json = new { detail = "it was dropped" } }));
+        await ConsolePage.PressAsync(row, "Download");
+        await Expect(Console.Dialog).ToContainTextAsync("was dropped");
     }
 
     [Test]
