@@ -29,8 +29,9 @@ internal sealed class FloodSteps(ClusterLife life)
         if (names.Find(name => victim.Save(name, FileMebibytes, 1) != Nfs3Status.Ok) is { } refused) throw new FindingException($"{refused} does not fit, although df said so.");
 
         var before = await Office.PassSecondAsync();
-        var hit = names.TakeWhile(name => flooder.Save(name, FileMebibytes, 2) == Nfs3Status.Ok).Count();
-        life.Tell($"  {hit} of {names.Count} files overwritten");
+        var last = Nfs3Status.Ok;
+        var hit = names.TakeWhile(name => (last = flooder.Save(name, FileMebibytes, 2)) == Nfs3Status.Ok).Count();
+        life.Tell($"  {hit} of {names.Count} files overwritten, then {last}, with {flooder.AvailableMebibytes} MiB shown as available");
         await life.Office.GoOnAsync();
         var lost = names.Count(name => !victim.CanRead($".snapshots/{before}/{name}", FileMebibytes, 1));
         if (lost > 0) throw new FindingException($"{lost} of {names.Count} files have no version from before the flood.");
