@@ -31,6 +31,9 @@ internal static partial class PointInTimeText
     public static string Format(long second) =>
         DateTimeOffset.FromUnixTimeSeconds(second).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
+    /// <summary>The time of a point of a backup. It is rounded up, so that <c>--at</c> finds the point by it.</summary>
+    public static string FormatPoint(DateTimeOffset time) => Format(time.ToUnixTimeSeconds() + 1);
+
     /// <returns>The mistake; null if there is none.</returns>
     private static string? Read(string text, DateTimeOffset now, TimeZoneInfo zone, out long second)
     {

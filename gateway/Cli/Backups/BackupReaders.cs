@@ -57,7 +57,7 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
     {
         foreach (var warning in report.Warnings) yield return $"Warning: {warning}";
         foreach (var volume in report.Volumes)
-            yield return $"Restored the volume {volume.Volume} as of {BackupText.PointTime(volume.Time)}.";
+            yield return $"Restored the volume {volume.Volume} as of {PointInTimeText.FormatPoint(volume.Time)}.";
         var data = $"--data {ShellWord.Quote(report.Data)}";
         yield return $"Start it: nasgate up {data}";
         yield return "Clients can work at once. The backup must stay reachable until the content is copied back.";
@@ -134,7 +134,7 @@ internal sealed class BackupReaders(CommonSettings common, Func<string, string?>
         if (parse.GetRequiredValue(_target) is not [_, ..] target) throw new SettingException("TARGET must not be empty");
         var backup = await request.OpenAsync(stop);
         var report = await new BackupExtraction(backup, request.Choice, target, parse.GetValue(_path)).RunAsync(stop);
-        var origin = $"The files are as of {BackupText.PointTime(report.LastChange)}.";
+        var origin = $"The files are as of {PointInTimeText.FormatPoint(report.LastChange)}.";
         Output.Write(parse.GetValue(common.Json), report, ExtractCommand.Describe(report, origin, "Try another time with --at."));
         return report.Complete ? ExitCode.Success : ExitCode.Failure;
     }

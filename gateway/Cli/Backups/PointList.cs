@@ -1,5 +1,6 @@
 using Gateway.Cli.Printing;
 using Gateway.Replication.Backups;
+using Gateway.Settings;
 
 namespace Gateway.Cli.Backups;
 
@@ -39,10 +40,10 @@ internal sealed class PointList(IEnumerable<PointSearch> volumes, DateTimeOffset
     private static string Lack(bool isWhole) => isWhole ? "" : ", only with --partial";
 
     private static string Describe(PointSpan span) =>
-        $"{span.Volume}: {BackupText.PointTime(span.From)} to {BackupText.PointTime(span.To)}{Lack(span.IsWhole)}";
+        $"{span.Volume}: {PointInTimeText.FormatPoint(span.From)} to {PointInTimeText.FormatPoint(span.To)}{Lack(span.IsWhole)}";
 
     private static string Describe(PointLine point) =>
-        $"{point.Volume}: {point.Point}  {BackupText.PointTime(point.Time)}  {StatusTables.Size(point.SentBytes),9} sent"
+        $"{point.Volume}: {point.Point}  {PointInTimeText.FormatPoint(point.Time)}  {StatusTables.Size(point.SentBytes),9} sent"
         + Lack(point.IsWhole) + (point.WrongClock is { } stated ? $", its clock said {BackupText.Time(stated)}" : "");
 
     /// <summary>Times between which a volume has a point for each minute with changes.</summary>

@@ -44,7 +44,7 @@ internal sealed class RetrieveCommand(Verbs verbs, Func<Invocation, string?, Tas
         foreach (var line in DescribeAbsent(found.Absent, found.AbsentPaths)) yield return line;
     }
 
-    private static string Origin(Retrieved found) => $"point {found.Point} of {BackupText.PointTime(found.Difference.At)}";
+    private static string Origin(Retrieved found) => $"point {found.Point} of {PointInTimeText.FormatPoint(found.Difference.At)}";
 
     private static async Task PreviewAsync(Invocation run, string backup, Retrieve asked)
     {

@@ -9,9 +9,6 @@ internal static class BackupText
 {
     public static string Time(DateTimeOffset time) => PointInTimeText.Format(time.ToUnixTimeSeconds());
 
-    /// <summary>Rounded up, so that <c>--at</c> finds the point by the printed time.</summary>
-    public static string PointTime(DateTimeOffset time) => Time(time.AddSeconds(1));
-
     public static string StateOf(BackupReport backup)
     {
         var checks = backup.Volumes.Select(volume => volume.CheckedAt).ToList();

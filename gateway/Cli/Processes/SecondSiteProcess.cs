@@ -1,6 +1,5 @@
 using System.Net;
 using Gateway.Administration.Api.Transport;
-using Gateway.Cli.Printing;
 using Gateway.Cluster.Extraction;
 using Gateway.Hosting.Following;
 using Gateway.Hosting.Logging;
@@ -9,6 +8,7 @@ using Gateway.Network.Sockets;
 using Gateway.Replication.Backups;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Rows;
+using Gateway.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Cli.Processes;
@@ -93,7 +93,7 @@ internal static class SecondSiteProcess
         foreach (var (name, _, point) in site.Server.Served)
         {
             yield return "";
-            var time = BackupText.PointTime(point.Time);
+            var time = PointInTimeText.FormatPoint(point.Time);
             yield return $"Volume {name} as of {time}{(files.IsStopped(name) ? ", stopped" : "")}:";
             if (files.IsStopped(name)) continue;
             foreach (var path in files.PathsOf(name))
