@@ -46,7 +46,7 @@ internal static partial class Log
     public static partial void SpillDrained(ILogger logger);
 
     [LoggerMessage(3113, LogLevel.Warning,
-        "Old values of run {Run} cannot be loaded from the nodes: {Outcome}. Earlier history cannot be read on this gateway.")]
+        "Old values of run {Run} cannot be loaded from the nodes: {Outcome}. Earlier history cannot be read without them.")]
     public static partial void HistoryNotLoaded(ILogger logger, uint run, StoreOutcome outcome);
 
     [LoggerMessage(3114, LogLevel.Warning,

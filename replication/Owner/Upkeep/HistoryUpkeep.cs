@@ -71,9 +71,15 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
         // Nor may clients see the history as used space meanwhile.
         Count();
         await LoadAsync(cancellation);
-        while (true)
+        for (var loaded = time.GetTimestamp(); ;)
         {
             await LookAsync(cancellation);
+            if (_missing.MustRetry && IsOver(loaded, Period))
+            {
+                await LoadAsync(cancellation);
+                loaded = time.GetTimestamp();
+            }
+
             await Task.Delay(Pause, time, cancellation);
         }
     }

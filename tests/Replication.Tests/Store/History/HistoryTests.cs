@@ -320,6 +320,32 @@ public sealed class HistoryTests : IAsyncDisposable
         string[] RunFiles() => Directory.GetFiles(_directory, "*.run", SearchOption.AllDirectories);
     }
 
+    [Test]
+    public async Task Old_values_that_could_not_be_read_at_the_takeover_are_loaded_later()
+    {
+        _volume = await Volume.StartAsync(Options, rows: NewRows(2), time: _time);
+        await SetAsync(windowSeconds: 1000);
+        var early = Second + 1;
+        await ChangeForSecondsAsync(60);
+        await _volume.Store.WriteCheckpointAsync();
+        using (var present = _volume.Store.OpenSnapshot()) _volume.Slices.Away = SlicedRun.ReadAll(present, 0, uint.MaxValue)[^1].Slices[0].Id;
+        await TakeOverAsync(2, isRebuilt: true);
+
+        using var stop = new CancellationTokenSource();
+        var running = Upkeep().RunAsync(stop.Token);
+        Assert.That(OpenAt(early), Is.EqualTo(StoreOutcome.Unavailable));
+        _volume.Slices.Away = null;
+        Assert.That(OpenLater, Is.EqualTo(StoreOutcome.Ok).After(10_000, 10));
+        await stop.CancelAsync();
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        StoreOutcome OpenLater()
+        {
+            _time.Advance(TimeSpan.FromMilliseconds(500));
+            return OpenAt(early);
+        }
+    }
+
     private long Second => _time.GetUtcNow().ToUnixTimeSeconds();
 
     private IRowStore NewRows(int seed) =>
