@@ -75,9 +75,10 @@ public sealed class HistoryUpkeepTests
         await TestCluster.UntilAsync(() => change.IsCompleted || writers.Begin() > 0, "the change waits or has ended");
         SetAvailable(SliceBytes);
 
+        // Time passes only while the change sleeps. Otherwise its patience would end while its thread waits for a core.
         while (!change.IsCompleted)
         {
-            time.Advance(TimeSpan.FromMilliseconds(100));
+            if (time.Timers > 0) time.Advance(TimeSpan.FromMilliseconds(100));
             await Task.Yield();
         }
 
