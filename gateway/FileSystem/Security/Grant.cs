@@ -12,6 +12,10 @@ internal readonly record struct Grant(Trustee Trustee, AccessLevel? Level)
         _ => 0,
     };
 
+    /// <summary>The highest level that gives no other rwx bits. Who may write and not read gets none.</summary>
+    public static Grant Within(Trustee trustee, uint bits) =>
+        Enum.GetValues<AccessLevel>().Select(level => new Grant(trustee, level)).Last(grant => (grant.Bits & ~bits) == 0);
+
     public static AccessLevel LevelOf(uint bits) =>
         (bits & Permissions.Write) != 0 ? AccessLevel.Write : (bits & Permissions.Read) != 0 ? AccessLevel.Read : AccessLevel.None;
 }

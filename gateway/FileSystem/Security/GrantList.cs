@@ -81,18 +81,18 @@ internal sealed class GrantList
     public List<Grant> NarrowTo(GrantList other)
     {
         var (least, otherLeast) = (LeastBits, other.LeastBits);
-        var everyone = Grant.LevelOf(_others & other._others);
+        var everyone = _others & other._others;
         var (grants, most) = (new List<Grant>(), everyone);
 
         // Everyone and the groups come first, because a user who loses the entry gets what they have.
         foreach (var trustee in Trustees.Union(other.Trustees).OrderByDescending(trustee => trustee.Kind))
         {
             var (own, others) = (Find(trustee), other.Find(trustee));
-            var level = Grant.LevelOf((own ?? least) & (others ?? otherLeast));
-            var needsEntry = level > everyone || !MayBeUnlisted(own, others, trustee.Kind == TrusteeKind.User ? most : everyone);
-            if (trustee.Kind == TrusteeKind.Group && level > most) most = level;
+            var allowed = (own ?? least) & (others ?? otherLeast);
+            var needsEntry = (allowed & ~everyone) != 0 || !MayBeUnlisted(own, others, trustee.Kind == TrusteeKind.User ? most : everyone);
+            if (trustee.Kind == TrusteeKind.Group) most |= allowed;
             if (!needsEntry && own is not null) grants.Add(new Grant(trustee, null));
-            if (needsEntry && (own is not { } bits || level < Grant.LevelOf(bits))) grants.Add(new Grant(trustee, level));
+            if (needsEntry && own != allowed) grants.Add(Grant.Within(trustee, allowed));
         }
 
         return grants;
@@ -144,8 +144,8 @@ internal sealed class GrantList
     }
 
     // True if only one of two lists has an entry, and that entry gives at least what its trustee gets without it.
-    private static bool MayBeUnlisted(uint? one, uint? other, AccessLevel unlisted) =>
-        (one is null || other is null) && Grant.LevelOf(one ?? other ?? 0) >= unlisted;
+    private static bool MayBeUnlisted(uint? one, uint? other, uint unlisted) =>
+        (one is null || other is null) && (unlisted & ~(one ?? other ?? 0)) == 0;
 
     private static PosixTag TagOf(Trustee trustee) => trustee.Kind == TrusteeKind.User ? PosixTag.User : PosixTag.Group;
 }
