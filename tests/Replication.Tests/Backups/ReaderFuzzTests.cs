@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
+using Gateway.Assertions;
 using Gateway.MemoryStores;
 using Gateway.Replication.Backups;
 using Gateway.Replication.Checksums;
@@ -230,6 +231,8 @@ public sealed partial class ReaderFuzzTests
         {
             for (var seed = 0; seed < (isOnDisk ? RoundsOnDisk : Rounds); seed++)
             {
+                // Each round waits for flushes, whose thread gives way on busy cores.
+                HangLimitAttribute.NoteProgress();
                 using IRowStore rows = isOnDisk ? LmdbRowStore.Open(Path.Join(directory.FullName, $"{seed}"), new LmdbOptions { BootId = "boot" }) : new MemoryRowStore();
                 var sample = original.Copy() with { Rows = rows };
                 forge(sample, new Random(seed));
