@@ -32,12 +32,14 @@ internal sealed class FloodSteps(ClusterLife life)
         var last = Nfs3Status.Ok;
         var hit = names.TakeWhile(name => (last = flooder.Save(name, FileMebibytes, 2)) == Nfs3Status.Ok).Count();
         life.Tell($"  {hit} of {names.Count} files overwritten, then {last}, with {flooder.AvailableMebibytes} MiB shown as available");
+
+        // The alert ends when the writer has space again, and a coded volume gains space while it codes. So it is looked for first.
+        if (hit < names.Count)
+            await life.Administrator.AwaitAsync("an alert names the writer", ["alert", "list"], alerts => alerts.GetRawText().Contains($"uid {Flooder} at", StringComparison.Ordinal));
         await life.Office.GoOnAsync();
         var lost = names.Count(name => !victim.CanRead($".snapshots/{before}/{name}", FileMebibytes, 1));
         if (lost > 0) throw new FindingException($"{lost} of {names.Count} files have no version from before the flood.");
 
-        if (hit < names.Count)
-            await life.Administrator.AwaitAsync("an alert names the writer", ["alert", "list"], alerts => alerts.GetRawText().Contains($"uid {Flooder} at", StringComparison.Ordinal));
         names.ForEach(victim.Remove);
         await life.Administrator.RunAsync("history", "release");
         foreach (var disk in disks) disk.Free();
