@@ -45,6 +45,7 @@ internal sealed class RemoveMutation(
         if (HasListeners) Notify(OfRemoval(link, inode, directory, name));
         InodeRows.Unlink(context, directory.Number, ref parent, name, link);
         if (inode.IsDirectory) parent.Links--;
+        Authored?.NoteUnlinked(link.Inode, inode, directory.Number, name);
         DropLink(context, link.Inode, ref inode, directory.Number, name, isReplaced: false);
         return new ChangeResult
         {

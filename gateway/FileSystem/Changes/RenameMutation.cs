@@ -154,6 +154,8 @@ internal sealed class RenameMutation(
         if (_moved.IsDirectory) _from.Links--;
         if (_sameDirectory) _to = _from;
 
+        // An NFS client deletes a file that it has open by a "silly rename", and removes that name at the close.
+        if (toName.StartsWith(".nfs"u8)) Authored?.NoteUnlinked(_link.Inode, _moved, from.Number, fromName);
         if (_hasTarget) Replace(context);
         if (HasListeners) NotifyRenamed();
 

@@ -38,6 +38,14 @@ public sealed class FileReader
             ? ReadNowAsync(inode, offset, destination, caller, access, cancellation)
             : ReadYieldedAsync(inode, offset, destination, caller, access, cancellation);
 
+    /// <summary>Call when a file was opened only for reading. The client may then read it from its cache, without a request.</summary>
+    public void NoteOpened(InodeId id, Caller caller)
+    {
+        using var rows = _store.OpenSnapshot();
+        if (InodeRows.TryGet(rows, id, out var inode) && inode is { IsFile: true, Used: > 0 })
+            _volume.Authors.NoteRead(rows, id.Number, inode, caller);
+    }
+
     private async ValueTask<ReadResult> ReadYieldedAsync(
         InodeId inode, long offset, Memory<byte> destination, Caller caller, DataAccess access,
         CancellationToken cancellation)

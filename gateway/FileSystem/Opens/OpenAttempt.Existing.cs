@@ -25,6 +25,7 @@ internal sealed partial class OpenAttempt
 
         if (table.Removals.Contains(open.File) || !IsThere(open, place)) return await LeaveAsync(open);
 
+        if (request.IsForReading) table.Tree.Reader.NoteOpened(content.Inode, open.Caller);
         var action = OpenAction.Opened;
         if (overwrites)
         {

@@ -90,6 +90,16 @@ public sealed class RecorderTests
         Assert.That(await RunAsync(NfsMount, "cat .snapshots/deleted/contract.txt"), Does.StartWith("signed"));
     }
 
+    [TestCase(NfsMount, "cat report > report.locked; rm report")]
+    [TestCase(NfsMount, "{ cat > report.locked; rm report; } < report")]
+    [TestCase(LockingGuest.SmbMount, "cat report > x7f3; rm report")]
+    public async Task A_file_that_was_copied_from_the_cache_of_the_client_is_no_clip(string mount, string copyAndDelete)
+    {
+        // What was just written may count twice, so the last pause lets a freed original show.
+        var gain = await NumberAsync(mount, $"gain eval 'record report 8; sleep 2; {copyAndDelete}; sleep 4'");
+        Assert.That(gain, Is.LessThanOrEqualTo(-16), "The history must hold the original beside its copy.");
+    }
+
     private async Task RecordAsync(string directory, int clips)
     {
         for (var clip = 0; clip < clips; clip++) Assert.That(await RunAsync(directory, $"record clip{clip % 5}"), Is.Empty);

@@ -2,10 +2,13 @@ using System.Buffers.Binary;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Authors;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Opens;
+using Gateway.FileSystem.Security;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 using Gateway.Tests.FileSystem.History;
+using Gateway.Tests.FileSystem.Opens;
 
 namespace Gateway.Tests.FileSystem.Authors;
 
@@ -152,6 +155,49 @@ public sealed class ChangeAuthorsTests : HistoryFixture
         if (cause == NoScratch.Cloned) await RemoveAsync("copy", Eve);
         await RemoveAsync("a", cause == NoScratch.OtherComputer ? AnnElsewhere : Ann);
         Assert.That(ClassOf(content), Is.EqualTo(Protected));
+    }
+
+    [TestCase(AccessMask.ReadData, false)]
+    [TestCase(AccessMask.GenericRead, false)]
+    [TestCase(AccessMask.ReadAttributes, true)]
+    [TestCase(AccessMask.GenericRead | AccessMask.GenericWrite, true)]
+    [TestCase(AccessMask.GenericRead | AccessMask.Delete, true)]
+    public async Task An_open_for_reading_counts_as_a_read_because_the_client_may_have_the_content(AccessMask access, bool isScratch)
+    {
+        var (_, content) = await MakeAsync("a");
+        var opened = await Tree.Opens.OpenAsync(new OpenRequest
+        {
+            Root = Tree.Root,
+            Path = [Bytes("a")],
+            Access = access,
+            Share = ShareModes.All,
+            Disposition = OpenDisposition.Open,
+            Token = new SecurityToken(Ann, Tree.Sids),
+            Holder = new IdleHolder(),
+        });
+        await opened.Open!.CloseAsync();
+        await RemoveAsync("a", Ann);
+        Assert.That(ClassOf(content), Is.EqualTo(isScratch ? AnnsScratch : Protected));
+    }
+
+    [TestCase("a.doc.locked", Size, 3600, false)]
+    [TestCase("a.doc.id-7.locked", Size / 2, 3600, false)]
+    [TestCase("a.doc.locked", 0, 1, false)]
+    [TestCase("a.doc.jpg", Size / 10, 3600, true)]
+    [TestCase("a.doc2", Size, 1, true)]
+    [TestCase("a.jpg", Size, 1, true)]
+    public async Task A_file_beside_its_copy_is_protected_although_no_read_was_seen(string other, int size, int age, bool isScratch)
+    {
+        foreach (var isOpen in new[] { false, true })
+        {
+            var (_, content) = await MakeAsync("a.doc");
+            await WriteAsync(await CreateAsync(Tree.Root, other, Ann), 0, new byte[size], caller: Ann);
+            Advance(age);
+            if (isOpen) await OkAsync(Tree.Names.RenameAsync(Tree.Root, Bytes("a.doc"), Tree.Root, Bytes(".nfs0001"), Ann));
+            await RemoveAsync(isOpen ? ".nfs0001" : "a.doc", Ann);
+            Assert.That(ClassOf(content), Is.EqualTo(isScratch ? AnnsScratch : Protected), $"open: {isOpen}");
+            await RemoveAsync(other, Ann);
+        }
     }
 
     [Test]

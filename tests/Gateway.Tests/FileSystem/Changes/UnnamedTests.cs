@@ -1,6 +1,7 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Security;
+using Gateway.Tests.FileSystem.Opens;
 
 namespace Gateway.Tests.FileSystem.Changes;
 
@@ -88,22 +89,9 @@ public sealed class UnnamedTests : TreeFixture
             Share = ShareModes.Read | ShareModes.Write | ShareModes.Delete,
             Disposition = OpenDisposition.Open,
             Token = new SecurityToken(Root, Tree.Sids),
-            Holder = new Holder(),
+            Holder = new IdleHolder(),
         });
         Assert.That(opened.Status, Is.EqualTo(FileStatus.Ok));
         return opened.Open!;
-    }
-
-    private sealed class Holder : IOpenHolder
-    {
-        public bool IsConnected => true;
-
-        public void Recall(CachingRecall recall)
-        {
-        }
-
-        public void Closed(Open open)
-        {
-        }
     }
 }
