@@ -25,10 +25,11 @@ cat >"$work/note" <<'END'
 echo "$*" >>/mnt/events
 END
 
-# program NAME: is ready only when logins are allowed, or after a minute, as during a long recovery.
+# program NAME: is ready only when logins are allowed, or after a minute, as during a long recovery. systemd signals the other processes
+# of a service after the main one, and so may also reach the one that writes the last note.
 cat >"$work/program" <<'END'
 #!/bin/sh
-trap '/mnt/note "$1 stopped"; exit' TERM
+trap 'trap "" TERM; /mnt/note "$1 stopped"; exit' TERM
 for _ in $(seq 600); do grep -qx 'logins allowed' /mnt/events && break; sleep 0.1; done
 /mnt/note "$1 ready"
 systemd-notify --ready
