@@ -40,9 +40,6 @@ internal sealed class EntryIndex(Func<uint, ulong, IEnumerable<ScannedEntry>> fi
         }
     }
 
-    /// <summary>False when the entry was not looked for since the start.</summary>
-    public bool IsFound(ulong index) => Peek(index).IsFound;
-
     public void Add(ulong epoch, EntrySlot slot)
     {
         var index = LastIndex + 1;
@@ -116,6 +113,9 @@ internal sealed class EntryIndex(Func<uint, ulong, IEnumerable<ScannedEntry>> fi
         while (_chunks.Count <= Chunk(LastIndex)) _chunks.Add(null);
         Put(LastIndex, summary.Last);
     }
+
+    /// <summary>False when the entry was not looked for since the start.</summary>
+    private bool IsFound(ulong index) => Peek(index).IsFound;
 
     private EntrySlot Find(ulong index)
     {

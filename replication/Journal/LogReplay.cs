@@ -157,19 +157,16 @@ internal sealed class LogReplay(EntryIndex index)
         Damaged.RemoveTo(position.Index);
     }
 
+    // A repair counts even if the index has a place for the entry, because a summary gives the place of its last entry unread.
     private void ApplyRepair(ScannedGroup group)
     {
         foreach (var entry in group.Entries)
         {
-            if (entry.Slot.IsDamaged || !MayBeDamaged(entry.Index)) continue;
+            if (entry.Slot.IsDamaged || entry.Index <= Index.Base.Index || entry.Index > Index.LastIndex) continue;
             if (Index.EpochOf(entry.Index) != entry.Epoch) continue;
 
             Index[entry.Index] = entry.Slot;
             Damaged.Remove(entry.Index);
         }
     }
-
-    // For an entry that was not read, the repair shows that it was damaged.
-    private bool MayBeDamaged(ulong index) =>
-        Damaged.Contains(index) || index > Index.Base.Index && index <= Index.LastIndex && !Index.IsFound(index);
 }

@@ -92,6 +92,31 @@ public sealed class JournalStartTest
     }
 
     [Test]
+    public void The_repair_of_any_entry_before_the_last_segment_lasts_through_a_start()
+    {
+        Fill(files: 3);
+        var repaired = new HashSet<ulong>();
+        foreach (var name in _disk.List().SkipLast(1))
+        {
+            for (var offset = JournalFormat.DataOffset(SegmentBytes); offset < SegmentBytes; offset += 1000)
+            {
+                var disk = _disk.Copy();
+                var log = LogScript.Open(disk);
+                disk.Rot(name, offset);
+                log.Scrub(0, long.MaxValue, out _);
+                var lost = log.Damaged.Select(id => _script.Entries[(int)id.Index - 1]).ToArray();
+                repaired.UnionWith(lost.Select(entry => entry.Index));
+                log.Append(lost);
+                log.Flush();
+                disk.Crash();
+                AssertWhole(LogScript.Open(disk));
+            }
+        }
+
+        Assert.That(repaired, Has.Count.GreaterThanOrEqualTo(_script.Entries.Count - 2), "The last segment has at most two entries.");
+    }
+
+    [Test]
     public void Trimmed_cut_and_rewritten_entries_are_as_they_were()
     {
         for (ulong round = 1; round < 40; round++)
