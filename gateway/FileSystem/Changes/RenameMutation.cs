@@ -150,12 +150,7 @@ internal sealed class RenameMutation(
     {
         var fromBefore = _from.Before();
         var toBefore = _to.Before();
-        InodeRows.Unlink(context, from.Number, ref _from, fromName, _link);
-        if (_moved.IsDirectory) _from.Links--;
-        if (_sameDirectory) _to = _from;
-
-        // An NFS client deletes a file that it has open by a "silly rename", and removes that name at the close.
-        if (toName.StartsWith(".nfs"u8)) Authored?.NoteUnlinked(_link.Inode, _moved, from.Number, fromName);
+        UnlinkSource(context);
         if (_hasTarget) Replace(context);
         if (HasListeners) NotifyRenamed();
 
@@ -184,6 +179,16 @@ internal sealed class RenameMutation(
         else PutChanged(context, from, ref _from, fromBefore);
         if (_moved.IsDirectory) WaitingQuotas.Apply(context, _link.Inode, to.Number, toName);
         return Finish(FileStatus.Ok, fromBefore, toBefore);
+    }
+
+    private void UnlinkSource(MutationContext context)
+    {
+        InodeRows.Unlink(context, from.Number, ref _from, fromName, _link);
+        if (_moved.IsDirectory) _from.Links--;
+        if (_sameDirectory) _to = _from;
+
+        // An NFS client deletes a file that it has open by a "silly rename", and removes that name at the close.
+        if (toName.StartsWith(".nfs"u8)) Authored?.NoteUnlinked(_link.Inode, _moved, from.Number, fromName);
     }
 
     private void Replace(MutationContext context)
