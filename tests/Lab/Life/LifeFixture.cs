@@ -1,3 +1,5 @@
+using Gateway.Assertions;
+
 namespace Gateway.Lab.Life;
 
 /// <summary>Runs a life, and tells its story when it fails.</summary>
@@ -17,7 +19,12 @@ internal static class LifeFixture
             try
             {
                 await life.BeginAsync(birth);
-                foreach (var step in steps) await life.TakeAsync(step);
+                foreach (var step in steps)
+                {
+                    HangLimitAttribute.NoteProgress();
+                    await life.TakeAsync(step);
+                }
+
                 await life.EndAsync();
                 life.Tell($"measured: {life.Office.Acknowledged} changes acknowledged");
             }
