@@ -11,7 +11,8 @@ namespace Gateway.Cli.Checks;
 internal sealed class CheckCommand(
     Verbs verbs, CommonSettings common, GatewaySettings settings, Func<ParseResult, SettingSources> sources)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    /// <summary>People run the command when the machine is in trouble, so the gateway may be slow.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     public Command Check()
     {
@@ -37,11 +38,17 @@ internal sealed class CheckCommand(
 
     private async Task<IEnumerable<Finding>> CheckGatewayAsync(GatewayOptions options, ParseResult parse, CancellationToken stop)
     {
-        var isRunning = await IsGatewayAtAsync(options.HttpPort, stop);
+        var secret = CheckSecret(options.Process, common.SecretFile.IsSet(parse, sources(parse)));
+        if (await IsGatewayAtAsync(options.HttpPort, stop) is not { } isRunning)
+        {
+            var text = $"the server on port {options.HttpPort} has not answered in {Patience.TotalSeconds} s. A gateway may be overloaded";
+            return [.. secret, new Finding(Verdict.Problem, "health", text, $"sudo ss -ltnp sport = :{options.HttpPort}")];
+        }
+
         return
         [
             PortChecks.CheckPortmap(options, isRunning ? await HealthCheck.FindStatusAsync(verbs, parse, stop) : null),
-            .. CheckSecret(options.Process, common.SecretFile.IsSet(parse, sources(parse))),
+            .. secret,
             .. isRunning ? await HealthCheck.RunAsync(verbs, parse, stop) : PortChecks.Run(options),
         ];
     }
@@ -57,15 +64,19 @@ internal sealed class CheckCommand(
             yield return new Finding(Verdict.Ok, "machine", "a witness; nasgate machine list on another machine shows its state");
     }
 
-    /// <summary>Detects any gateway on an HTTP port, whatever its secret and version.</summary>
-    private static async Task<bool> IsGatewayAtAsync(int port, CancellationToken stop)
+    /// <summary>Detects any gateway on an HTTP port, whatever its secret and version. Null if a server is there but silent.</summary>
+    private static async Task<bool?> IsGatewayAtAsync(int port, CancellationToken stop)
     {
         try
         {
             await UnversionedClient.GetStatusAsync(port, stop).WaitAsync(Patience, stop);
             return true;
         }
-        catch (Exception error) when (Failure.IsOfCall(error) || error is SettingException or TimeoutException)
+        catch (TimeoutException)
+        {
+            return null;
+        }
+        catch (Exception error) when (Failure.IsOfCall(error) || error is SettingException)
         {
             return error.Message.StartsWith(Hosting.AnswersFromStart.NotStarted, StringComparison.Ordinal);
         }
