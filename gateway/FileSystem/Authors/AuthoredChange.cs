@@ -70,7 +70,7 @@ internal sealed class AuthoredChange(MutationContext rows, Author author, SaveBu
             (known with { Writer = Authorship.Several, IsScratch = false }).Put(this, file);
     }
 
-    /// <summary>Call when a client takes a name away to delete the file. One that was copied is protected like one that was cloned.</summary>
+    /// <summary>Call when a client removes a name to delete the file. One that was copied is protected like one that was cloned.</summary>
     public void NoteUnlinked(ulong file, in Inode inode, ulong directory, ReadOnlySpan<byte> name)
     {
         if (inode is not { IsFile: true, Used: > 0 } || !Authorship.Read(this, file).IsWrittenBy(author, inode)) return;
