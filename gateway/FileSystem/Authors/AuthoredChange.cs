@@ -73,8 +73,7 @@ internal sealed class AuthoredChange(MutationContext rows, Author author, SaveBu
     /// <summary>Call when a client removes a name to delete the file. One that was copied is protected like one that was cloned.</summary>
     public void NoteUnlinked(ulong file, in Inode inode, ulong directory, ReadOnlySpan<byte> name)
     {
-        if (inode is not { IsFile: true, Used: > 0 } || !Authorship.Read(this, file).IsWrittenBy(author, inode)) return;
-        if (NamedCopies.Exist(this, directory, name, inode.Size)) NoteShared(file);
+        if (FindOwnContent(file, inode) is not null && NamedCopies.Exist(this, directory, name, inode.Size)) NoteShared(file);
     }
 
     /// <summary>Call when a file loses its last name, and no other file gets that.</summary>
@@ -82,8 +81,7 @@ internal sealed class AuthoredChange(MutationContext rows, Author author, SaveBu
     {
         // The last version of a deleted file is never one between two others.
         bursts.End(file);
-        if (inode is { IsFile: true, Used: > 0 } && Authorship.Read(this, file) is var known && known.IsWrittenBy(author, inode))
-            Put(file, known with { Writer = author.Id, IsScratch = true });
+        if (FindOwnContent(file, inode) is { } known) Put(file, known with { Writer = author.Id, IsScratch = true });
     }
 
     /// <summary>Call when a file loses its last name to another one, or by a job such as a restore, which must be undone whole.</summary>
@@ -103,6 +101,10 @@ internal sealed class AuthoredChange(MutationContext rows, Author author, SaveBu
         var isSave = author.Id != 0 && InodeRows.TryGet(this, file, out _);
         return new(RetentionClass.Protected, isSave ? bursts.Continue(file, author.Id) : bursts.Find(file));
     }
+
+    /// <summary>Null unless the file has content, and this author has written all of it.</summary>
+    private Authorship? FindOwnContent(ulong file, in Inode inode) =>
+        inode is { IsFile: true, Used: > 0 } && Authorship.Read(this, file) is var known && known.IsWrittenBy(author, inode) ? known : null;
 
     private void Put(ulong number, Authorship row)
     {

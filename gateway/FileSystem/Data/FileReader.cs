@@ -38,8 +38,8 @@ public sealed class FileReader
             ? ReadNowAsync(inode, offset, destination, caller, access, cancellation)
             : ReadYieldedAsync(inode, offset, destination, caller, access, cancellation);
 
-    /// <summary>Call when a file was opened only for reading. The client may then read it from its cache, without a request.</summary>
-    public void NoteOpened(InodeId id, Caller caller)
+    /// <summary>Call for an open that may read and writes nothing. Its client can read from its cache, without a request.</summary>
+    public void NoteCachedRead(InodeId id, Caller caller)
     {
         using var rows = _store.OpenSnapshot();
         if (InodeRows.TryGet(rows, id, out var inode) && inode is { IsFile: true, Used: > 0 })

@@ -136,6 +136,8 @@ public sealed class Open
     /// <inheritdoc cref="OpenRequest.HistoryPath"/>
     internal IReadOnlyList<ReadOnlyMemory<byte>>? HistoryPath { get; }
 
+    private bool WasForReading => Action == OpenAction.Opened && !_isModified && !IsDirectory && (Access & AccessMask.ReadData) != 0;
+
     /// <summary>
     /// Closes the open and releases its locks. If it is the last open of a name or stream that is marked for deletion, that is removed
     /// before this completes. Further calls do nothing. The open is closed whatever the status. It fails if the removal may not have
@@ -145,6 +147,7 @@ public sealed class Open
     {
         if (Interlocked.Exchange(ref _closed, 1) != 0) return FileStatus.Ok;
 
+        if (WasForReading) Tree.Reader.NoteCachedRead(Inode, Caller);
         await Times.SettleWriteTimeAsync();
         var status = await Closing.DetachAndRemoveAsync(_isModified);
         Table.Left(this);

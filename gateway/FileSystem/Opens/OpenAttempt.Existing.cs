@@ -25,7 +25,6 @@ internal sealed partial class OpenAttempt
 
         if (table.Removals.Contains(open.File) || !IsThere(open, place)) return await LeaveAsync(open);
 
-        NoteReader(open);
         var action = OpenAction.Opened;
         if (overwrites)
         {
@@ -51,11 +50,6 @@ internal sealed partial class OpenAttempt
         // The removal may have kept the file for this open.
         await table.Tree.Mutations.EndUnnamedAsync(open.File);
         return Step.Again;
-    }
-
-    private void NoteReader(Open open)
-    {
-        if (request.IsForReading) table.Tree.Reader.NoteOpened(open.Inode, open.Caller);
     }
 
     private bool HasParentKey(InodeId content, Place place) =>

@@ -80,9 +80,6 @@ public sealed record OpenRequest
     /// <summary>The caller's maximal access, if known from another open of the file; null to read the descriptors.</summary>
     internal AccessMask? Maximal { get; init; }
 
-    /// <summary>It asks for the content, and neither to write nor to delete it.</summary>
-    internal bool IsForReading => Intent == AuditAction.Read && (Access & (AccessMask.ReadData | AccessMask.GenericRead)) != 0;
-
     /// <summary>What the open is for, as the audit trail records it if the open is denied.</summary>
     internal AuditAction Intent
     {

@@ -93,6 +93,7 @@ public sealed class RecorderTests
     [TestCase(NfsMount, "cat report > report.locked; rm report")]
     [TestCase(NfsMount, "{ cat > report.locked; rm report; } < report")]
     [TestCase(LockingGuest.SmbMount, "dd if=report of=x7f3 bs=1M status=none; rm report")]
+    [TestCase(LockingGuest.SmbMount, "dd of=x7f3 bs=1M status=none <> report; rm report")]
     public async Task A_file_that_was_copied_from_the_cache_of_the_client_is_no_clip(string mount, string copyAndDelete)
     {
         // What was just written may count twice, so the last pause lets a freed original show.

@@ -40,7 +40,12 @@ internal sealed class LeasedOpens(LeasedStates states, OpenTable others)
     /// <summary>Call in the mutation that creates the file, so that nobody opens it first.</summary>
     public StateId AddCreated(MutationContext rows, InodeId file, OpenWish wish)
     {
-        lock (Table.Sync) return Confirm(rows, Add(file, wish));
+        lock (Table.Sync)
+        {
+            var open = Add(file, wish);
+            open.HasWritten = true;
+            return Confirm(rows, open);
+        }
     }
 
     /// <summary>Confirms an open that needs no row yet. Null if it needs one.</summary>

@@ -35,6 +35,9 @@ internal sealed class LeasedState(StateKind kind, ulong number, ulong client, In
 
     public bool HasLocks { get; set; }
 
+    /// <summary>The file was created or written through this open. It is only ever set, so it needs no lock.</summary>
+    public bool HasWritten { get; set; }
+
     /// <summary>For a wait: the file handle by which the client knows the file.</summary>
     public byte[] Handle { get; init; } = [];
 

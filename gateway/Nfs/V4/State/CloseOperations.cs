@@ -14,7 +14,9 @@ internal static class CloseOperations
     {
         var place = compound.Current;
         var stateid = Stateids.Resolve(place, Close4Args.Read(ref compound.Input).Stateid);
-        if (Stateids.Find(compound, place, stateid, StateKind.Open, out _) is var refusal and not Nfs4Status.Ok) return refusal;
+        if (Stateids.Find(compound, place, stateid, StateKind.Open, out var open) is var refusal and not Nfs4Status.Ok) return refusal;
+        if (open is { Access: ShareAccess.Read | ShareAccess.Write, HasWritten: false })
+            place.Tree.Reader.NoteCachedRead(place.Inode, place.At.Caller);
         var status = Stateids.HasState(place)
             ? await place.Tree.Opens.Leased.Opens.CloseAsync(place.Inode, compound.Client.Id, stateid.Tail, stateid.Sequence)
             : FileStatus.Ok;

@@ -19,7 +19,7 @@ internal static class LockOperations
         var (args, place, client) = (Lock4Args.Read(ref compound.Input), compound.Current, compound.Client);
         var stateid = Stateids.Resolve(place, args.Stateid);
         var status = Stateids.Find(compound, place, stateid, args.NewOwner is null ? StateKind.Locks : StateKind.Open, out var state);
-        if (status == Nfs4Status.Ok) status = Check(args, client, place, Stateids.AccessOf(place, state));
+        if (status == Nfs4Status.Ok) status = Check(args, client, place, Stateids.OpenOf(place, state)?.Access);
         if (status == Nfs4Status.Ok) status = await CheckFileAsync(compound, place);
         if (status != Nfs4Status.Ok) return status;
         if (!Stateids.HasState(place)) return AnswerWithoutState(compound, stateid);

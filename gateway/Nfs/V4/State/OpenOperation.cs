@@ -118,7 +118,9 @@ internal sealed class OpenOperation(Compound compound, Open4Args args, Attribute
         var truncates = args is { Create: Nfs4CreateMode.Unchecked, Claim: Nfs4Claim.Name } && changes.Size == 0;
         if (await CheckAccessAsync(file, truncates, isMade || _wish.IsReclaim) is var refusal and not Nfs4Status.Ok) return refusal;
         if (!Stateids.HasState(file)) return Answer(new StateId(0, 1), isMade);
-        if (_wish.Access == ShareAccess.Read) file.Tree.Reader.NoteOpened(file.Inode, file.At.Caller);
+
+        // This cannot wait for CLOSE, because the open may be merged with one that writes.
+        if (_wish.Access == ShareAccess.Read) file.Tree.Reader.NoteCachedRead(file.Inode, file.At.Caller);
 
         // An open that only reads may truncate too, and its reservation does not show that.
         var opens = file.Tree.Opens.Leased.Opens;

@@ -71,21 +71,22 @@ internal static class Stateids
             return CheckDenialsAsync(compound, place, access, spared: 0);
         if (Find(compound, place, stateid, null, out var state) is var status and not Nfs4Status.Ok) return new(status);
         if (state?.IsEnded == true) return new(Nfs4Status.BadStateid);
-        var granted = AccessOf(place, state);
-        if (granted?.HasFlag(access) == true) return new(Nfs4Status.Ok);
+        var open = OpenOf(place, state);
+        if (access == ShareAccess.Write) open?.HasWritten = true;
+        if (open?.Access.HasFlag(access) == true) return new(Nfs4Status.Ok);
 
         // Clients read through an open for writing, to fill their pages. After a takeover, an open may lack what the client had before.
-        return granted is not null && access == ShareAccess.Write && !compound.Client.IsRestored
+        return open is not null && access == ShareAccess.Write && !compound.Client.IsRestored
             ? new(Nfs4Status.OpenMode)
             : CheckDenialsAsync(compound, place, access, compound.Client.Id);
     }
 
-    /// <summary>That of an open, or of the open through which locks were taken. Null if it is not known.</summary>
-    public static ShareAccess? AccessOf(in Place place, LeasedState? state)
+    /// <summary>An open itself, or the open through which locks were taken. Null if it is not known.</summary>
+    public static LeasedState? OpenOf(in Place place, LeasedState? state)
     {
-        if (state?.Kind != StateKind.Locks) return state?.Access;
+        if (state?.Kind != StateKind.Locks) return state;
         var table = place.Tree.Opens.Leased.Table;
-        lock (table.Sync) return table.Find(state.Open)?.Access;
+        lock (table.Sync) return table.Find(state.Open);
     }
 
     // RFC 8881 §8.2.2. The row of a restored open may be older than what the client has seen.

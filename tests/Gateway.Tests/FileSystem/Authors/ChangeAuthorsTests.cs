@@ -157,12 +157,15 @@ public sealed class ChangeAuthorsTests : HistoryFixture
         Assert.That(ClassOf(content), Is.EqualTo(Protected));
     }
 
-    [TestCase(AccessMask.ReadData, false)]
-    [TestCase(AccessMask.GenericRead, false)]
-    [TestCase(AccessMask.ReadAttributes, true)]
-    [TestCase(AccessMask.GenericRead | AccessMask.GenericWrite, true)]
-    [TestCase(AccessMask.GenericRead | AccessMask.Delete, true)]
-    public async Task An_open_for_reading_counts_as_a_read_because_the_client_may_have_the_content(AccessMask access, bool isScratch)
+    [TestCase(AccessMask.ReadData, false, false)]
+    [TestCase(AccessMask.GenericRead, false, false)]
+    [TestCase(AccessMask.GenericRead | AccessMask.GenericWrite, false, false)]
+    [TestCase(AccessMask.GenericRead | AccessMask.Delete, false, false)]
+    [TestCase(AccessMask.MaximumAllowed, false, false)]
+    [TestCase(AccessMask.GenericRead | AccessMask.GenericWrite, true, true)]
+    [TestCase(AccessMask.ReadAttributes | AccessMask.Delete, false, true)]
+    [TestCase(AccessMask.GenericWrite, false, true)]
+    public async Task An_open_that_may_read_and_writes_nothing_counts_as_a_read(AccessMask access, bool appends, bool isScratch)
     {
         var (_, content) = await MakeAsync("a");
         var opened = await Tree.Opens.OpenAsync(new OpenRequest
@@ -175,6 +178,7 @@ public sealed class ChangeAuthorsTests : HistoryFixture
             Token = new SecurityToken(Ann, Tree.Sids),
             Holder = new IdleHolder(),
         });
+        if (appends) await opened.Open!.Data.WriteAsync(Size, new(new byte[1]), WriteStability.FileSync);
         await opened.Open!.CloseAsync();
         await RemoveAsync("a", Ann);
         Assert.That(ClassOf(content), Is.EqualTo(isScratch ? AnnsScratch : Protected));
