@@ -50,6 +50,15 @@ internal sealed class LaterRecords
         return later;
     }
 
+    /// <summary>Takes these records if they are newer, and whole. Those that cannot be read have no volumes.</summary>
+    /// <param name="turn">That of their writer.</param>
+    public bool TryAdvance(SavedRecords records, uint turn)
+    {
+        if (records is { IsPartial: true } or { Values.Volumes.Count: 0 } || !IsBefore(records, turn)) return false;
+        (_records, _turn) = (records, turn);
+        return true;
+    }
+
     /// <summary>The earlier records, without the access that has ended since, and a sentence about each difference.</summary>
     /// <param name="turn">That of the writer from which the earlier records are.</param>
     public (SavedRecords Records, List<string> Warnings) Restrict(SavedRecords earlier, uint turn, DateTimeOffset now)
@@ -83,6 +92,9 @@ internal sealed class LaterRecords
 
     private static string WarnOfProblem(string problem) =>
         $"Access that was taken away later may be back. Check users, tokens, exports and shares: {problem.TrimEnd('.')}.";
+
+    private bool IsBefore(SavedRecords records, uint turn) =>
+        _records is null || (_turn, _records.SavedAt).CompareTo((turn, records.SavedAt)) < 0;
 
     private async Task TryAsync(Func<Task> read)
     {

@@ -25,6 +25,11 @@ internal sealed class NarrowedCopy(IVolumeStore copy) : ReadOnlyStore(copy), IVo
         _rows[(RowKeys.DescriptorPrefix, number)] = permissions.ToRow();
     }
 
+    /// <summary>Whether another store over the same copy has the same permissions.</summary>
+    public bool NarrowsLike(IVolumeStore other) =>
+        ((other as NarrowedCopy)?._rows ?? []) is var rows && rows.Count == _rows.Count
+        && _rows.All(row => rows.TryGetValue(row.Key, out var value) && value.AsSpan().SequenceEqual(row.Value));
+
     public override IRowView OpenSnapshot() => new View(Present.OpenSnapshot(), _rows);
 
     private sealed class View(IRowView rows, Dictionary<(byte Kind, ulong Inode), byte[]?> replaced) : IRowView

@@ -39,12 +39,30 @@ internal sealed class RevokedLists(string volume, SidMap sids, TimeProvider time
             await using var point = new OpenedPoint(scratch, time, _ => { });
             await point.LoadAsync(Guid.Empty, latest, cancellation);
             using var rows = point.OpenRows();
-            ReadLimits(rows);
+            Read(rows);
         }
         catch (Exception error) when (error is InvalidDataException
             or BackupException { Fault: BackupFault.Damaged or BackupFault.TooNew or BackupFault.Full })
         {
             warnings.Add($"People who were taken off a share of volume {volume} later may be back: {error.Message.TrimEnd('.')}.");
+        }
+    }
+
+    /// <summary>Takes the lists from the rows of a later point.</summary>
+    /// <exception cref="InvalidDataException">They are forged.</exception>
+    public void Read(IRowReader rows)
+    {
+        if (!rows.TryGet(RowKeys.Limits, out _)) return;
+
+        using var cursor = rows.OpenCursor();
+        for (var more = cursor.Seek([RowKeys.InodePrefix]); more && cursor.Key[0] == RowKeys.InodePrefix; more = cursor.MoveNext())
+        {
+            if (Inode.Read(cursor.Value) is not { IsDirectory: true, Limit: not ShareLimit.None } inode) continue;
+            if (_later.Count == FoldersMax || cursor.Key.Length != RowKeys.OneNumberBytes)
+                throw new InvalidDataException("the latest point has lists that no cluster makes");
+
+            var number = RowKeys.FirstNumber(cursor.Key);
+            _later.Add((new InodeId(number, inode.Generation), InodePermissions.Read(rows, number, inode)));
         }
     }
 
@@ -65,7 +83,7 @@ internal sealed class RevokedLists(string volume, SidMap sids, TimeProvider time
     }
 
     /// <summary>The same for a copy, whose rows cannot be changed. Returns the store to serve.</summary>
-    public async Task<IVolumeStore> OverlayAsync(IVolumeStore copy, CancellationToken cancellation)
+    public async Task<NarrowedCopy> OverlayAsync(IVolumeStore copy, CancellationToken cancellation)
     {
         var narrowed = new NarrowedCopy(copy);
         await using var tree = await OpenAsync(copy, cancellation);
@@ -107,21 +125,5 @@ internal sealed class RevokedLists(string volume, SidMap sids, TimeProvider time
             TakesTop = earlier.Uid != 0 && later.Uid != earlier.Uid,
         };
         return job.ChangesLists || job.TakesTop ? job : null;
-    }
-
-    private void ReadLimits(IRowReader rows)
-    {
-        if (!rows.TryGet(RowKeys.Limits, out _)) return;
-
-        using var cursor = rows.OpenCursor();
-        for (var more = cursor.Seek([RowKeys.InodePrefix]); more && cursor.Key[0] == RowKeys.InodePrefix; more = cursor.MoveNext())
-        {
-            if (Inode.Read(cursor.Value) is not { IsDirectory: true, Limit: not ShareLimit.None } inode) continue;
-            if (_later.Count == FoldersMax || cursor.Key.Length != RowKeys.OneNumberBytes)
-                throw new InvalidDataException("the latest point has lists that no cluster makes");
-
-            var number = RowKeys.FirstNumber(cursor.Key);
-            _later.Add((new InodeId(number, inode.Generation), InodePermissions.Read(rows, number, inode)));
-        }
     }
 }

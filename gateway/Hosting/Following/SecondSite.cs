@@ -18,11 +18,10 @@ internal sealed class SecondSite : IAsyncDisposable
     private readonly SiteMirror? _mirror;
     private readonly SiteProblems _problems;
     private readonly SiteVolumes _volumes;
+    private readonly SiteRevocations _revocations;
     private readonly BackgroundLoop _loop;
-    private readonly List<string> _narrowed = [];
     private (SavedRecords? Records, SiteSettings Settings) _access = (null, new SiteSettings());
-    private LaterRecords _later = LaterRecords.None;
-    private List<string> _revoked = [];
+    private SidMap _sids = null!;
     private SiteServer? _server;
     private long _polls;
 
@@ -31,7 +30,8 @@ internal sealed class SecondSite : IAsyncDisposable
     {
         (_options, _mirror, Secret) = (options, mirror, secret);
         _problems = new SiteProblems(backup.Target.Location, "reads of content wait, and the volumes do not follow", logger);
-        _volumes = new SiteVolumes(backup, secret, options, _problems);
+        _volumes = new SiteVolumes(backup, secret, options, options.CacheDirectory, _problems);
+        _revocations = new SiteRevocations(backup, secret, options, _volumes, _problems);
         _loop = new BackgroundLoop("follow the backup", loops, logger) { Retries = false };
     }
 
@@ -39,8 +39,6 @@ internal sealed class SecondSite : IAsyncDisposable
     public ClusterSecret Secret { get; }
 
     public SiteServer Server => _server!;
-
-    private string LatestDirectory => Path.Join(_options.CacheDirectory, "latest");
 
     /// <summary>Brings the mirror up to date, and loads the volumes. No port is open yet.</summary>
     /// <exception cref="BackupException">No volume can be served.</exception>
@@ -60,14 +58,9 @@ internal sealed class SecondSite : IAsyncDisposable
         {
             foreach (var search in searches) await site._volumes.AddAsync(search, stop);
             site.RequireVolume(searches[0]);
-            if (options.Choice is { KeepsOldAccess: false } and not { At: null, Volume: null })
-            {
-                var points = site._volumes.All.Select(volume => volume.Store.Point).OfType<BackupPoint>();
-                site._later = await LaterRecords.ReadAsync(backup, site.Secret, points, site.LatestDirectory, stop);
-            }
-
             var authority = SiteSettings.Read(site._volumes.Records!, site.Secret).Authority ?? site.Secret.Cluster;
-            if (options.Choice is { KeepsOldAccess: false, At: not null }) await site.NarrowListsAsync(new SidMap(authority), stop);
+            site._sids = new SidMap(authority);
+            await site._revocations.ReadAsync(site._sids, stop);
             site._server = new SiteServer(options.Gateway, site.Secret, authority, loops, loggers);
             return site;
         }
@@ -100,7 +93,7 @@ internal sealed class SecondSite : IAsyncDisposable
             foreach (var warning in warnings) yield return warning;
         }
 
-        foreach (var warning in _revoked.Concat(_narrowed)) yield return warning;
+        foreach (var warning in _revocations.Warnings) yield return warning;
     }
 
     public void Follow() => _loop.Start(_options.Period, StepAsync);
@@ -109,6 +102,7 @@ internal sealed class SecondSite : IAsyncDisposable
     {
         await _loop.DisposeAsync();
         if (_server is not null) await _server.DisposeAsync();
+        await _revocations.DisposeAsync();
         await _volumes.DisposeAsync();
     }
 
@@ -119,16 +113,6 @@ internal sealed class SecondSite : IAsyncDisposable
         throw _volumes.All.Any(volume => volume.Store.Point is not null)
             ? new BackupException(BackupFault.NotFound, "the exports and shares of this state are unknown, so nobody could use it")
             : _options.Choice.Explain(first);
-    }
-
-    private async Task NarrowListsAsync(SidMap sids, CancellationToken stop)
-    {
-        foreach (var (name, volume) in _volumes.ListNamed())
-        {
-            var lists = new RevokedLists(name, sids, _options.Choice.Time, _narrowed);
-            await lists.ReadAsync(volume.Search.Backup, volume.Store.Point!.Chain.Last, LatestDirectory, stop);
-            if (!lists.IsEmpty) volume.Served = await lists.OverlayAsync(volume.Store, stop);
-        }
     }
 
     private async Task StepAsync(CancellationToken stop)
@@ -143,7 +127,7 @@ internal sealed class SecondSite : IAsyncDisposable
 
     private async Task PollAsync(CancellationToken stop)
     {
-        // A site at a fixed time asks only to learn that the target is back.
+        // A site at a fixed time gets no new volumes, so it lists them only to learn that the target is back.
         var lists = _options.Choice.At is null ? _polls % PollsPerListing == 0 : _problems.IsAway;
         if (_mirror is not null) await _mirror.CopyAsync(_volumes.Existing, lists, stop);
 
@@ -155,6 +139,7 @@ internal sealed class SecondSite : IAsyncDisposable
         }
 
         await _volumes.AddNewAsync(lists, stop);
+        if (await _revocations.FollowAsync(_sids, stop)) _access.Records = null;
         await UpdateServerAsync(stop);
         await _volumes.DropDeletedAsync();
     }
@@ -174,10 +159,7 @@ internal sealed class SecondSite : IAsyncDisposable
         _access = (records, new SiteSettings());
         try
         {
-            if (records is null) return _access.Settings;
-            var turn = _volumes.All.Max(volume => volume.Store.Point?.Chain.Last.Writer.Turn ?? 0);
-            (records, _revoked) = _later.Restrict(records, turn, _options.Choice.Time.GetUtcNow());
-            _access.Settings = SiteSettings.Read(records, Secret);
+            if (records is not null) _access.Settings = SiteSettings.Read(_revocations.Restrict(records), Secret);
         }
         catch (StartException error)
         {

@@ -33,7 +33,8 @@ internal sealed class SiteProblems(string location, string effect, ILogger logge
             return true;
         }
         catch (Exception error) when (
-            error is BackupException or DiskException or LmdbException or IOException or UnauthorizedAccessException or StartException)
+            error is BackupException or DiskException or LmdbException or IOException or UnauthorizedAccessException or StartException
+                or InvalidDataException)
         {
             Note(what, error);
             return false;

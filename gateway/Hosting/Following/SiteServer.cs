@@ -7,6 +7,7 @@ using Gateway.Replication.Backups;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Replication.Quorum;
+using Gateway.Replication.Store;
 using Gateway.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -16,7 +17,7 @@ namespace Gateway.Hosting.Following;
 internal sealed class SiteServer : IAsyncDisposable
 {
     private readonly EmbeddedControlPlane _control = new();
-    private readonly Dictionary<string, (SiteVolume Volume, BackupPoint Point)> _served = [];
+    private readonly Dictionary<string, (SiteVolume Volume, IVolumeStore Store, BackupPoint Point)> _served = [];
     private readonly ILogger _logger;
     private volatile SiteSettings _settings = new();
 
@@ -44,11 +45,12 @@ internal sealed class SiteServer : IAsyncDisposable
     /// <exception cref="ControlPlaneException">The record of the domain cannot be read.</exception>
     public async Task UpdateAsync(SiteSettings settings, IReadOnlyDictionary<string, SiteVolume> volumes, CancellationToken stop)
     {
-        foreach (var (name, (volume, point)) in _served.ToList())
+        foreach (var (name, (volume, store, point)) in _served.ToList())
         {
-            // After a restore or a forced recovery, the rows may not continue those from which the file system has filled its caches.
+            // After a restore, a forced recovery or a revocation, the rows may not continue those in the caches of the file system.
             var isSame = ReferenceEquals(volumes.GetValueOrDefault(name), volume);
-            if (isSame && RecoveryEra.StartOf(volume.Store.Epoch) == RecoveryEra.StartOf(point.Position.Epoch)) continue;
+            var continues = store == volume.Served && RecoveryEra.StartOf(volume.Store.Epoch) == RecoveryEra.StartOf(point.Position.Epoch);
+            if (isSame && continues) continue;
             if (!isSame) Files.Withdraw(name);
             await Files.CloseAsync(name, inGoodOrder: true);
             _served.Remove(name);
@@ -56,10 +58,10 @@ internal sealed class SiteServer : IAsyncDisposable
         }
 
         if (!ReferenceEquals(settings, _settings)) await ApplyAsync(settings, volumes, stop);
-        foreach (var (name, (volume, before)) in _served.ToList())
+        foreach (var (name, (volume, store, before)) in _served.ToList())
         {
             var point = volume.Store.Point!;
-            _served[name] = (volume, point);
+            _served[name] = (volume, store, point);
             if (point.Position == before.Position) continue;
             await Files.Find(name)!.NoteCopyChangedAsync();
             Log.ServesPoint(_logger, name, point.Time);
@@ -73,7 +75,7 @@ internal sealed class SiteServer : IAsyncDisposable
         if (_served.ContainsKey(name)) return;
         Files.Declare(name);
         await Files.OpenAsync(name, volume.Served, stop);
-        _served[name] = (volume, volume.Store.Point!);
+        _served[name] = (volume, volume.Served, volume.Store.Point!);
         Log.ServesPoint(_logger, name, volume.Store.Point!.Time);
     }
 

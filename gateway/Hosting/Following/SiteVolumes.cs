@@ -9,7 +9,9 @@ namespace Gateway.Hosting.Following;
 /// The volumes of a backup that a second site follows. The newest records in them say which exist, and under which names. One caller at a
 /// time.
 /// </summary>
-internal sealed class SiteVolumes(Backup backup, ClusterSecret secret, SecondSiteOptions options, SiteProblems problems) : IAsyncDisposable
+/// <param name="directory">For their rows.</param>
+internal sealed class SiteVolumes(Backup backup, ClusterSecret secret, SecondSiteOptions options, string directory, SiteProblems problems)
+    : IAsyncDisposable
 {
     private readonly Dictionary<Guid, SiteVolume> _volumes = [];
 
@@ -23,6 +25,9 @@ internal sealed class SiteVolumes(Backup backup, ClusterSecret secret, SecondSit
     /// <summary>Null if no volume has any. A site that has taken the backup over may have another clock, so the turn comes first.</summary>
     public SavedRecords? Records =>
         All.Where(one => one.Records is not null).MaxBy(one => (one.Store.Point!.Chain.Last.Writer.Turn, one.Records!.SavedAt))?.Records;
+
+    /// <summary>That of the last writer of the backup.</summary>
+    public uint Turn => All.Max(one => one.Store.Point?.Chain.Last.Writer.Turn) ?? 0;
 
     /// <summary>The volumes that the records name, and those that are followed.</summary>
     public IEnumerable<Guid> Existing => (Records?.Values.Volumes.Values.Select(record => record.VolumeId) ?? []).Union(_volumes.Keys);
@@ -96,7 +101,7 @@ internal sealed class SiteVolumes(Backup backup, ClusterSecret secret, SecondSit
         foreach (var volume in All) await volume.Store.DisposeAsync();
     }
 
-    private string DirectoryOf(Guid volume) => Path.Join(options.CacheDirectory, $"{volume:D}");
+    private string DirectoryOf(Guid volume) => Path.Join(directory, $"{volume:D}");
 
     private bool IsDeleted(Guid volume, BackupPoint last) => Records?.ShowsDeletion(volume, last.Time) == true;
 

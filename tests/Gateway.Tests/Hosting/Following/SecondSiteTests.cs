@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Gateway.Cli;
 using Gateway.Cluster.Backups;
 using Gateway.NfsClient;
@@ -133,13 +134,13 @@ public sealed class SecondSiteTests : SecondSiteFixture
         await SyncAsync();
 
         await using var site = await ServeAsync(new PointChoice(early));
-        var listings = Source.Listings;
         Write(original, "new", [1]);
         await SyncAsync();
+        await AwaitPollAsync();
         using var share = await MountSiteAsync();
         Assert.That(Read(share, Find(share, "f200000")), Is.EqualTo(Content("files", 200_000)));
         Assert.That(share.Lookup(share.Root, "new").Status, Is.EqualTo(Nfs3Status.NoEntry));
-        Assert.That((Source.Listings, Printed.ToString().Contains("It stays at this time.", StringComparison.Ordinal)), Is.EqualTo((listings, true)));
+        Assert.That(Printed.ToString(), Does.Contain("It stays at this time."));
     }
 
     [Test]
@@ -178,6 +179,69 @@ public sealed class SecondSiteTests : SecondSiteFixture
         Assert.That(ann.ReadAll(@"accounts\pay", 3), Has.Length.EqualTo(3));
         Assert.That(() => bob.ReadAll(@"accounts\pay", 3), Throws.TypeOf<SmbStatusException>().With.Property("Status").EqualTo(NtStatus.AccessDenied));
         Assert.That(Printed.ToString(), Does.Contain("lost access to /accounts"));
+    }
+
+    [Test]
+    public async Task At_an_earlier_time_access_also_ends_while_it_runs([Values(null, "files")] string? volume)
+    {
+        await using var first = Up();
+        await BackUpAsync();
+        foreach (var user in (string[])["bob", "eve"]) await CallAsync($"user add {user} --password-stdin", Password);
+        await CallAsync("share add accounts --write ann --write bob");
+        using var original = await MountAsync();
+        original.Write(original.Create(Find(original, "accounts"), "pay").Handle!.Value, 0, [1, 2, 3], Nfs3Stability.FileSync);
+        await SyncAsync();
+        await using var site = await ServeAsync(new PointChoice(await PassSecondAsync(), volume));
+        Assert.That((ReadsPay("bob"), CanLogOn("eve")), Is.EqualTo((true, true)));
+
+        await CallAsync("user add joe --password-stdin", Password);
+        await CallAsync("user remove eve");
+        await SyncAsync();
+        await Eventually.HoldsAsync(() => !CanLogOn("eve"));
+        Assert.That((ReadsPay("bob"), CanLogOn("joe")), Is.EqualTo((true, false)));
+
+        await CallAsync("share set accounts --remove bob --yes");
+        await SyncAsync();
+        await Eventually.HoldsAsync(() => !ReadsPay("bob") && ReadsPay("ann"));
+        Assert.That((ReadsPay("bob"), CanLogOn("bob")), Is.EqualTo((false, true)));
+
+        // A point that takes nobody off a share does not disturb the clients.
+        using var ann = LogOn();
+        await CallAsync("user disable bob");
+        await SyncAsync();
+        await Eventually.HoldsAsync(() => !CanLogOn("bob"));
+        Assert.That(ann.ReadAll(@"accounts\pay", 3), Has.Length.EqualTo(3));
+
+        bool ReadsPay(string user)
+        {
+            try
+            {
+                using var session = LogOn(user);
+                return session.ReadAll(@"accounts\pay", 3).Length == 3;
+            }
+            catch (Exception error) when (error is SmbStatusException or IOException or SocketException)
+            {
+                return false;
+            }
+        }
+    }
+
+    [Test]
+    public async Task At_an_earlier_time_it_keeps_no_later_rows_if_the_first_site_is_gone()
+    {
+        DateTimeOffset early;
+        await using (Up())
+        {
+            await BackUpAsync();
+            early = await PassSecondAsync();
+            await CallAsync("user remove ann");
+            await SyncAsync();
+        }
+
+        await using var site = await ServeAsync(new PointChoice(early));
+        await AwaitPollAsync();
+        await AwaitPollAsync();
+        Assert.That((Directory.GetDirectories(Path.Join(Caches, "second-site")).Length, CanLogOn()), Is.EqualTo((1, false)));
     }
 
     [Test]
