@@ -70,7 +70,8 @@ internal sealed class StatusAlerts
             "The state of what it serves is unknown, and its alerts are missing here. Check that it runs, that its HTTPS port is open, "
             + "and the MTU of the network.");
 
-    public IEnumerable<Alert> Find(VolumeReport volume, DateTimeOffset now)
+    /// <param name="hasOwnNodes">The gateway runs its nodes itself, as <c>nasgate up</c> does, so it grows by disks.</param>
+    public IEnumerable<Alert> Find(VolumeReport volume, DateTimeOffset now, bool hasOwnNodes = false)
     {
         if (IsUnserved(volume)) yield return NotServed(volume);
         if (volume.RowDamage is { } damage) yield return RowsDamaged(volume, damage);
@@ -82,17 +83,7 @@ internal sealed class StatusAlerts
             yield return alert;
         foreach (var alert in FindOutages(volume)) yield return alert;
         if (isNearlyFull)
-        {
-            yield return AlertRule.LittleRoom.Raise(
-                volume.Name, $"Volume {volume.Name} is more than 90% full",
-                volume.Layout?.LimitingHosts is [_, ..] hosts
-                    ? $"Delete files or snapshots, or give {string.Join(" and ", hosts)} a spinning disk. Run there: nasgate disk add PATH"
-                    : volume.History is { ProtectedBytes: > 0 }
-                    ? "Add a node: nasgate node add NEW --for space. Or delete files or snapshots, and then give up the history of the "
-                        + $"last three days: nasgate history release --volume {volume.Name}"
-                    : "Delete files or snapshots, or add a node: nasgate node add NEW --for space");
-        }
-
+            yield return AlertRule.LittleRoom.Raise(volume.Name, $"Volume {volume.Name} is more than 90% full", Grow(volume, hasOwnNodes));
         foreach (var alert in FindHistoryAlerts(volume)) yield return alert;
         if (volume.ClockStep is { } step)
         {
@@ -209,6 +200,18 @@ internal sealed class StatusAlerts
         if (isNearlyFull) _nearlyFull.Add(subject);
         else _nearlyFull.Remove(subject);
         return isNearlyFull;
+    }
+
+    private static string Grow(VolumeReport volume, bool hasOwnNodes)
+    {
+        if (volume.Layout?.LimitingHosts is [_, ..] hosts)
+            return $"Delete files or snapshots, or give {string.Join(" and ", hosts)} a spinning disk. Run there: nasgate disk add PATH";
+
+        var space = hasOwnNodes ? "disks: nasgate disk add PATH" : "a node: nasgate node add NEW --for space";
+        return volume.History is { ProtectedBytes: > 0 }
+            ? $"Add {space}. Or delete files or snapshots, and then give up the history of the last three days: "
+                + $"nasgate history release --volume {volume.Name}"
+            : $"Delete files or snapshots, or add {space}";
     }
 
     private IEnumerable<Alert> Find(VolumeReport volume, NodeReport node, DateTimeOffset now)

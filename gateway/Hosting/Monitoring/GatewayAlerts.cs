@@ -61,7 +61,8 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
             other.Name, $"Gateway {other.Name} is offline",
             "Start it again. If it was removed on purpose, this alert expires after a day."));
         var now = gateway.Time.GetUtcNow();
-        return [.. volumes.SelectMany(volume => _status.Find(volume, now)), .. gone, .. FindNotHeld(), .. _control, .. _missing, .. _slow];
+        var ofVolumes = volumes.SelectMany(volume => _status.Find(volume, now, hasOwnNodes: gateway.Disks is not null));
+        return [.. ofVolumes, .. gone, .. FindNotHeld(), .. _control, .. _missing, .. _slow];
     }
 
     private static bool IsFull(Allowance allowance) => allowance.Hard != 0 && allowance.Used >= allowance.Hard - allowance.Hard / 100;

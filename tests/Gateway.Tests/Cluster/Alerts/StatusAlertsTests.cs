@@ -167,6 +167,14 @@ public sealed class StatusAlertsTests
         Assert.That((CountAt(11), CountAt(9), CountAt(12), CountAt(13), CountAt(11)), Is.EqualTo((0, 1, 1, 0, 0)));
     }
 
+    [TestCase(true, "nasgate disk add PATH")]
+    [TestCase(false, "nasgate node add NEW --for space")]
+    public void A_nearly_full_volume_names_the_way_in_which_its_gateway_grows(bool hasOwnNodes, string command)
+    {
+        var volume = With(Up) with { TotalBytes = 100L << 30, AvailableBytes = 5L << 30 };
+        Assert.That(new StatusAlerts().Find(volume, default, hasOwnNodes).Single().Advice, Does.EndWith(command));
+    }
+
     [TestCase(9, ExpectedResult = "")]
     [TestCase(40, ExpectedResult = "LittleRoom:files/n")]
     public string A_node_full_of_history_is_an_alert_only_if_that_does_not_give_way(long freePercent)
