@@ -42,7 +42,7 @@ internal sealed class CheckCommand(
         if (await IsGatewayAtAsync(options.HttpPort, stop) is not { } isRunning)
         {
             var text = $"the server on port {options.HttpPort} has not answered in {Patience.TotalSeconds} s. A gateway may be overloaded";
-            return [.. secret, new Finding(Verdict.Problem, "health", text, $"sudo ss -ltnp sport = :{options.HttpPort}")];
+            return [.. secret, new Finding(Verdict.Problem, "health", text, PortChecks.ShowListener(options.HttpPort))];
         }
 
         return

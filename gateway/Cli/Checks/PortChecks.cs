@@ -56,7 +56,10 @@ internal static class PortChecks
         {
             var isInUse = error.InnerException is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse };
             var verdict = asked is null ? Verdict.Warning : Verdict.Problem;
-            return new(verdict, "port", error.Message, isInUse ? $"sudo ss -ltnp sport = :{port}" : null);
+            return new(verdict, "port", error.Message, isInUse ? ShowListener(port) : null);
         }
     }
+
+    /// <summary>The command that names the program on a port.</summary>
+    public static string ShowListener(int port) => $"sudo ss -ltnp sport = :{port}";
 }
