@@ -8,7 +8,7 @@ public sealed class LifeMishapTests
     public Task The_port_of_the_owner_drops_large_frames() => LifeFixture.FollowAsync("drop-large-frames");
 
     [Test]
-    public Task A_running_image_is_cloned() => LifeFixture.FollowAsync("clone-under-writer");
+    public Task A_running_image_is_cloned() => LifeFixture.FollowAsync("clone-under-writer interrupt-clone");
 
     [Test]
     public Task A_user_floods_the_history() => LifeFixture.FollowAsync("flood-history");

@@ -150,6 +150,21 @@ internal sealed class Office : IDisposable
         return drive.Read(to, stop);
     });
 
+    /// <summary>Clones a file to one name after the other. A client that has given up does not repeat its last request.</summary>
+    public Task CloneEachAsync(string from, IEnumerable<string> targets, CancellationToken giveUp) => WithDriveAsync(stop =>
+    {
+        using var drive = _mountCloner();
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, giveUp);
+        try
+        {
+            foreach (var target in targets) drive.Clone(from, target, either.Token);
+        }
+        catch (OperationCanceledException) when (giveUp.IsCancellationRequested)
+        {
+            // The caller checks what the request has left.
+        }
+    });
+
     public Task WriteImagesAsync() => WhileIdleAsync(() => Task.WhenAll(_writers.Select(writer => WithDriveAsync(writer.WriteImage))));
 
     /// <summary>Makes a call in a new session. Returns why it was refused, or null.</summary>

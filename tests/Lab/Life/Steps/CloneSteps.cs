@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.Lab.Life.Steps;
 
-/// <summary>A disk image is cloned while its machine runs.</summary>
+/// <summary>A disk image is cloned while its machine runs, or while the owner of the volume loses power.</summary>
 internal sealed class CloneSteps(ClusterLife life)
 {
     private const string Image = "running-image";
@@ -15,11 +15,53 @@ internal sealed class CloneSteps(ClusterLife life)
     private const int LastOffset = 2 * BlockBytes * (Extents - 1);
     private const int Clones = 10;
 
-    public IEnumerable<LifeStep> All => [new("clone-under-writer", () => life.Office.Nfs.UsesNfs4, CloneUnderWriterAsync)];
+    /// <summary>Cloning all of them takes longer than cutting the power.</summary>
+    private const int Targets = 100;
+
+    public IEnumerable<LifeStep> All =>
+    [
+        new("clone-under-writer", () => life.Office.Nfs.UsesNfs4, CloneUnderWriterAsync),
+        new("interrupt-clone", () => life.Office.Nfs.UsesNfs4, InterruptCloneAsync),
+    ];
+
+    private Task WriteImageAsync() =>
+        life.Office.CrowdAsync(Extents, (drive, number, stop) => drive.Write(Image, 2L * BlockBytes * number, BlockOf(0), stop));
+
+    private async Task InterruptCloneAsync()
+    {
+        await WriteImageAsync();
+        await life.Office.CrowdAsync(Targets, (drive, number, stop) => drive.Write($"{Copy}-{number}", 0, BlockOf(-1), stop));
+        var (owner, last, isUnderWay) = (await life.Administrator.OwnerAsync(), "", new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        using var giveUp = new CancellationTokenSource();
+        var cloning = life.Office.CloneEachAsync(Image, Enumerable.Range(0, Targets).Select(Begin), giveUp.Token);
+        await Task.WhenAny(isUnderWay.Task, cloning);
+        await Task.Delay(life.Random.Next(20, 200));
+        life.Site.PowerOff(owner);
+        await giveUp.CancelAsync();
+        await cloning;
+        await PowerSteps.ReturnWithRowsAsync(life, owner);
+
+        await life.Office.CrowdAsync(1, (drive, _, stop) =>
+        {
+            var content = drive.Read(last, stop);
+            var isUnchanged = content.AsSpan().SequenceEqual(BlockOf(-1));
+            if (!isUnchanged && !content.AsSpan().SequenceEqual(drive.Read(Image, stop)))
+                throw new FindingException($"The interrupted clone {last} has {content.Length} bytes, and is neither unchanged nor whole.");
+            life.Tell($"  {last} is {(isUnchanged ? "unchanged" : "whole")}");
+        });
+        await life.Office.CrowdAsync(Targets, (drive, number, stop) => drive.Remove($"{Copy}-{number}", stop));
+        await life.Office.RemoveAsync(Image);
+
+        string Begin(int number)
+        {
+            if (number > 0) isUnderWay.TrySetResult();
+            return last = $"{Copy}-{number}";
+        }
+    }
 
     private async Task CloneUnderWriterAsync()
     {
-        await life.Office.CrowdAsync(Extents, (drive, number, stop) => drive.Write(Image, 2L * BlockBytes * number, BlockOf(0), stop));
+        await WriteImageAsync();
         var cloning = CloneAsync();
         await Task.WhenAll(cloning, CountAsync(cloning));
         await life.Office.RemoveAsync(Image);
