@@ -168,7 +168,7 @@ create_client() {
   [ "$client" != nfs4 ] || ask "$(holders)" setting set nfs4 on >/dev/null
   [ "$overload" = 0 ] || : >"$work/reads"
   : >"$work/writes"
-  (setsid ip netns exec "$net" "$here/../Lab/with-alarm.sh" linux.uml mem=256M root=/dev/root rootfstype=hostfs rootflags=/ rw \
+  (setsid ip netns exec "$net" "$here/../Lab/run-uml.sh" linux.uml mem=256M root=/dev/root rootfstype=hostfs rootflags=/ rw \
     eth0=tuntap,tap0 con=null quiet "uml_dir=$work" umid=guest "init=$here/failover-guest.sh" \
     "LAB_WORK=$work" "LAB_CLIENT=$client" "LAB_SERVICE=$service" </dev/null >"$work/console.log" 2>&1 &)
   await "the client's first writes" has_written 5

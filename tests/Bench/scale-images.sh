@@ -37,7 +37,7 @@ ip link set tap0 up
 pids+=($!)
 await grep -qs '^nasgate: ready' "$work/gateway.log"
 ask history "$history" >/dev/null
-setsid timeout -k 5 $((minutes + 15))m "$(dirname "$0")/../Lab/with-alarm.sh" linux.uml mem=1G root=/dev/root rootfstype=hostfs \
+setsid timeout -k 5 $((minutes + 15))m "$(dirname "$0")/../Lab/run-uml.sh" linux.uml mem=1G root=/dev/root rootfstype=hostfs \
   rootflags=/ rw eth0=tuntap,tap0 con=null quiet "uml_dir=$work" umid=guest \
   "init=$(dirname "$0")/scale-images-guest.sh" "LAB_WORK=$work" "LAB_LOAD=$load" "LAB_SECONDS=$((minutes * 60))" </dev/null >"$work/console.log" 2>&1 &
 pids+=($!)

@@ -57,7 +57,7 @@ halt -f -p
 INIT
 chmod +x "$work/guest/init"
 rm -f "$work/guest/results"
-TMPDIR=/var/tmp timeout -k 5 900 "$(dirname "$0")/../Lab/with-alarm.sh" linux.uml mem=1G root=/dev/root rootfstype=hostfs rootflags=/ rw \
+TMPDIR=/var/tmp timeout -k 5 900 "$(dirname "$0")/../Lab/run-uml.sh" linux.uml mem=1G root=/dev/root rootfstype=hostfs rootflags=/ rw \
   "init=$work/guest/init" eth0=tuntap,tap0 con=null con0=fd:0,fd:1 quiet "LAB_WORK=$work" "LAB_HOST=$ADDRESS" "LAB_PRODUCT=$PRODUCT_PORT" \
   "LAB_CLUSTER=${CLUSTER_PORT:-}" "LAB_SAMBA=$SAMBA_PORT" "LAB_ROUNDS=$2" "LAB_MB=$3" "LAB_FILES=$4" \
   </dev/null >"$work/guest/console" 2>&1 || true

@@ -72,7 +72,7 @@ internal sealed class GuestKernel : IDisposable
         var kernel = variables?.GetValueOrDefault("LAB_TLS_CLIENT") is { } newer ? $"{newer}/usr/bin/linux.uml" : "linux.uml";
         List<string> command =
         [
-            .. network.Prefix, Path.Combine(LabRun.Repository, "tests/Lab/with-alarm.sh"), kernel, $"mem={memoryMebibytes}M",
+            .. network.Prefix, Path.Combine(LabRun.Repository, "tests/Lab/run-uml.sh"), kernel, $"mem={memoryMebibytes}M",
             "root=/dev/root", "rootfstype=hostfs", "rootflags=/", "rw", $"init={init}", $"eth0=tuntap,{tap}", "con=null", "con0=fd:0,fd:1", "quiet",
             $"LAB_WORK={work}", $"LAB_ADDRESS={address}", $"LAB_HOST={server}",
             $"LAB_SCRIPT={script}", $"LAB_GUEST={Path.GetFileName(work)}",

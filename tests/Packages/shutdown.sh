@@ -67,7 +67,7 @@ prepare() {
 }
 
 boot() {
-  HOME=$machine timeout -s KILL 300 "$root/tests/Lab/with-alarm.sh" linux.uml mem=256M root=/dev/root rootfstype=hostfs rootflags=/ ro \
+  HOME=$machine timeout -s KILL 300 "$root/tests/Lab/run-uml.sh" linux.uml mem=256M root=/dev/root rootfstype=hostfs rootflags=/ ro \
     "init=$work/init" "MACHINE=$machine" con=null con0=null,fd:1 quiet </dev/null 2>&1 | cat >"$machine/console"
   ! grep -i 'ordering cycle' "$machine/console"
 }

@@ -11,11 +11,11 @@ packages_peers=(samba nfs-ganesha nfs-ganesha-vfs)
 packages_ceph=(radosgw ceph-mon ceph-osd)
 packages_browser=(chromium fonts-dejavu-core)
 packages_smbtorture=(samba-testsuite smbclient iproute2 iptables procps)
-packages_systemd=(systemd user-mode-linux)
+packages_systemd=(systemd user-mode-linux gcc libc6-dev)
 packages_scripts=(shellcheck)
 packages_model=(spin gcc libc6-dev)
 packages_containers=(etcd-server docker.io docker-compose debootstrap iptables user-mode-linux kmod iproute2 util-linux nfs-common rpcbind
-  netbase)
+  netbase gcc libc6-dev)
 packages_packages=(debootstrap etcd-server git iproute2 liblmdb0 man-db smbclient systemd util-linux)
 
 is_root() { [ "$(id -u)" = 0 ]; }

@@ -256,7 +256,7 @@ modprobe -a overlay veth nf_conntrack nfsv3 cifs
 exec '$SELF' boot '$host'
 INIT
   chmod +x "$host/init"
-  exec "${SELF%/*}/../../Lab/with-alarm.sh" linux.uml "mem=${GUEST_MEM:-2G}" root=/dev/root rootfstype=hostfs rootflags=/ rw \
+  exec "${SELF%/*}/../../Lab/run-uml.sh" linux.uml "mem=${GUEST_MEM:-2G}" root=/dev/root rootfstype=hostfs rootflags=/ rw \
     "init=$host/init" "ubda=$host/disk" "uml_dir=$host" "eth0=tuntap,m$GUEST" con=null con0=fd:0,fd:1 quiet
 }
 
