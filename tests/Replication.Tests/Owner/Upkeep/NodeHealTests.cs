@@ -24,15 +24,19 @@ public sealed class NodeHealTests
         foreach (var file in Directory.GetFiles(cluster[2].DataDirectory, "slices-*")) File.Delete(file);
         var (before, gate, writes) = (host.Status.ComparedSlices, new TaskCompletionSource(), 0);
         HeldNode? held = null;
-        cluster[2].Through = requests => held = new HeldNode(requests) { IsFull = true };
+
+        // No write is answered until 32 have arrived. If that began within a batch, the rest of it would wait for a timeout.
+        cluster[2].Through = requests => held = new HeldNode(requests)
+        {
+            IsFull = true,
+            Before = (request, _) => request != "write" || Interlocked.Increment(ref writes) >= 32 && gate.TrySetResult() ? Task.CompletedTask : gate.Task,
+        };
         await cluster[2].StartAsync();
 
         await TestCluster.UntilAsync(() => host.Status.Nodes[2] is { IsUnchecked: false, OwedSlices: > 0 }, "the node is compared");
         Assert.That((host.Status.Nodes[2].OwedSlices, host.Status.Nodes[2].OwedBytes), Is.EqualTo((slices, slices * SliceBytes)));
 
-        // No write is answered until 32 have arrived.
-        held!.Before = (request, _) => request != "write" || Interlocked.Increment(ref writes) >= 32 && gate.TrySetResult() ? Task.CompletedTask : gate.Task;
-        held.IsFull = false;
+        held!.IsFull = false;
         await UntilHealedAsync(host);
         Assert.That(host.Status.ComparedSlices - before, Is.InRange(slices, 2 * slices));
         await VerifyAsync(host);
