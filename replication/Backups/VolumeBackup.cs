@@ -34,6 +34,10 @@ public sealed class VolumeBackup
         await ListPointsAsync(null, cancellation).Select(point => (ObjectId?)point.Id)
             .FirstOrDefaultAsync(id => id is { Number: not 0 } point && point.ToShortString() == shortId, cancellation);
 
+    /// <summary>One request, however many points there are before it.</summary>
+    public async Task<bool> HasPointAfterAsync(ObjectId? point, CancellationToken cancellation) =>
+        await ListPointsAsync(point, cancellation).AnyAsync(later => later.Id.Number != 0, cancellation);
+
     internal string NameOfPack(ObjectId id) => _packs + id;
 
     internal string NameOfPoint(ObjectId id) => _points + id;

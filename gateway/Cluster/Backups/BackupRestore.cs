@@ -188,7 +188,7 @@ internal sealed class BackupRestore(Backup backup, BackupPlace place, RecoveryKe
 
         var authority = _saved?.Values.Find(SidAuthority.Key) is { } stored ? SidAuthority.Parse(stored.Json) : former.Cluster;
         var lists = new RevokedLists(name, new SidMap(authority), time, _warnings);
-        if (!Choice.KeepsOldAccess) await lists.ReadAsync(point.Backup, point.Id, LatestDirectory, stop);
+        if (!Choice.KeepsOldAccess) await lists.ReadAsync(point.Backup, point.Id, rows.OpenSnapshot, LatestDirectory, stop);
 
         var leftOut = new LeftOutFiles(slices, time);
         var seed = new VolumeSeed(id, rows, time)

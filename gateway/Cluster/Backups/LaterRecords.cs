@@ -54,7 +54,7 @@ internal sealed class LaterRecords
     /// <param name="turn">That of their writer.</param>
     public bool TryAdvance(SavedRecords records, uint turn)
     {
-        if (records is { IsPartial: true } or { Values.Volumes.Count: 0 } || !IsBefore(records, turn)) return false;
+        if (records is { IsPartial: true } or { Values.Volumes.Count: 0 } || CompareTo(records, turn) >= 0) return false;
         (_records, _turn) = (records, turn);
         return true;
     }
@@ -64,7 +64,7 @@ internal sealed class LaterRecords
     public (SavedRecords Records, List<string> Warnings) Restrict(SavedRecords earlier, uint turn, DateTimeOffset now)
     {
         var warnings = _problems.Take(1).Select(WarnOfProblem).ToList();
-        if (_records is not { } later || (_turn, later.SavedAt).CompareTo((turn, earlier.SavedAt)) <= 0) return (earlier, warnings);
+        if (_records is not { } later || CompareTo(earlier, turn) <= 0) return (earlier, warnings);
 
         Func<SavedRecords, SavedRecords>[] steps =
         [
@@ -93,8 +93,8 @@ internal sealed class LaterRecords
     private static string WarnOfProblem(string problem) =>
         $"Access that was taken away later may be back. Check users, tokens, exports and shares: {problem.TrimEnd('.')}.";
 
-    private bool IsBefore(SavedRecords records, uint turn) =>
-        _records is null || (_turn, _records.SavedAt).CompareTo((turn, records.SavedAt)) < 0;
+    private int CompareTo(SavedRecords other, uint turn) =>
+        _records is null ? -1 : (_turn, _records.SavedAt).CompareTo((turn, other.SavedAt));
 
     private async Task TryAsync(Func<Task> read)
     {

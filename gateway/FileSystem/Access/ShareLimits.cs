@@ -35,6 +35,11 @@ internal sealed class ShareLimits
     /// <summary>False spares a volume that has never had a limit all lookups.</summary>
     public bool MayExist => _mayExist;
 
+    /// <summary>0 if the volume has never had a limit.</summary>
+    public static ulong ReadCounter(IRowReader rows) => !rows.TryGet(RowKeys.Limits, out var row) ? 0
+        : row.Length == RowBytes && row[0] == Version ? BinaryPrimitives.ReadUInt64LittleEndian(row[1..])
+        : throw new InvalidDataException("The row of the limits is malformed.");
+
     /// <summary>Replaces the directories of the shares. Within one that has a limit, the limits above it do not count.</summary>
     public void Share(IEnumerable<string> directories) =>
         _cache = new Cache(directories.Select(directory => "/" + string.Join('/', PathNames.Of(directory))).ToFrozenSet());
@@ -109,10 +114,6 @@ internal sealed class ShareLimits
 
         return chain;
     }
-
-    private static ulong ReadCounter(IRowReader rows) => !rows.TryGet(RowKeys.Limits, out var row) ? 0
-        : row.Length == RowBytes && row[0] == Version ? BinaryPrimitives.ReadUInt64LittleEndian(row[1..])
-        : throw new InvalidDataException("The row of the limits is malformed.");
 
     private sealed class Cache(FrozenSet<string> shares)
     {

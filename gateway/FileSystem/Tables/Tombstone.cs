@@ -22,9 +22,10 @@ internal readonly ref struct Tombstone
 
     private readonly ReadOnlySpan<byte> _row;
 
-    public Tombstone(ReadOnlySpan<byte> row) => _row = row.Length > HeadBytes && row[0] == Version
-        ? row
-        : throw new InvalidDataException("A tombstone row is malformed.");
+    public Tombstone(ReadOnlySpan<byte> row) =>
+        _row = row.Length > HeadBytes && row[0] == Version && HeadBytes + row[13] + row[14] + row[15] <= row.Length
+            ? row
+            : throw new InvalidDataException("A tombstone row is malformed.");
 
     /// <summary>Number of the moment in which the inode lost its last name.</summary>
     public uint Gone => BinaryPrimitives.ReadUInt32LittleEndian(_row[1..]);

@@ -21,7 +21,6 @@ internal sealed class SecondSite : IAsyncDisposable
     private readonly SiteRevocations _revocations;
     private readonly BackgroundLoop _loop;
     private (SavedRecords? Records, SiteSettings Settings) _access = (null, new SiteSettings());
-    private SidMap _sids = null!;
     private SiteServer? _server;
     private long _polls;
 
@@ -59,8 +58,7 @@ internal sealed class SecondSite : IAsyncDisposable
             foreach (var search in searches) await site._volumes.AddAsync(search, stop);
             site.RequireVolume(searches[0]);
             var authority = SiteSettings.Read(site._volumes.Records!, site.Secret).Authority ?? site.Secret.Cluster;
-            site._sids = new SidMap(authority);
-            await site._revocations.ReadAsync(site._sids, stop);
+            await site._revocations.ReadAsync(new SidMap(authority), stop);
             site._server = new SiteServer(options.Gateway, site.Secret, authority, loops, loggers);
             return site;
         }
@@ -128,7 +126,8 @@ internal sealed class SecondSite : IAsyncDisposable
     private async Task PollAsync(CancellationToken stop)
     {
         // A site at a fixed time gets no new volumes, so it lists them only to learn that the target is back.
-        var lists = _options.Choice.At is null ? _polls % PollsPerListing == 0 : _problems.IsAway;
+        var isTimeToList = _polls % PollsPerListing == 0;
+        var lists = _options.Choice.At is null ? isTimeToList : _problems.IsAway;
         if (_mirror is not null) await _mirror.CopyAsync(_volumes.Existing, lists, stop);
 
         // A revoked access does not wait for the other volumes.
@@ -139,7 +138,7 @@ internal sealed class SecondSite : IAsyncDisposable
         }
 
         await _volumes.AddNewAsync(lists, stop);
-        if (await _revocations.FollowAsync(_sids, stop)) _access.Records = null;
+        if (await _revocations.FollowAsync(isTimeToList, stop)) _access.Records = null;
         await UpdateServerAsync(stop);
         await _volumes.DropDeletedAsync();
     }

@@ -19,10 +19,12 @@ internal sealed class SiteRevocations(
     /// <summary>By volume: the latest point whose revocations apply. An earlier one would give access back.</summary>
     private readonly Dictionary<Guid, ObjectId> _applied = [];
 
+    private readonly List<(string Name, SiteVolume Volume, RevokedLists Lists)> _lists = [];
     private readonly List<string> _narrowed = [];
     private List<string> _revoked = [];
     private LaterRecords _later = LaterRecords.None;
 
+    /// <summary>Those of the start. Later ones are not kept.</summary>
     public IEnumerable<string> Warnings => _revoked.Concat(_narrowed);
 
     private bool NarrowsLists => options.Choice is { KeepsOldAccess: false, At: not null };
@@ -43,21 +45,25 @@ internal sealed class SiteRevocations(
         foreach (var (name, volume) in served.ListNamed())
         {
             var lists = new RevokedLists(name, sids, options.Choice.Time, _narrowed);
-            await lists.ReadAsync(volume.Search.Backup, volume.Store.Point!.Chain.Last, Scratch, stop);
+            await lists.ReadAsync(volume.Search.Backup, volume.Store.Point!.Chain.Last, volume.Store.OpenSnapshot, Scratch, stop);
+            _lists.Add((name, volume, lists));
             await NarrowAsync(volume, lists, stop);
         }
     }
 
     /// <summary>Looks for later points. True if <see cref="Restrict"/> may give another result now. Failures are logged.</summary>
-    public async Task<bool> FollowAsync(SidMap sids, CancellationToken stop)
+    /// <param name="mayList">Also looks for other volumes, in case no volume that is served has the latest records.</param>
+    public async Task<bool> FollowAsync(bool mayList, CancellationToken stop)
     {
         if (!NarrowsLists) return false;
 
         foreach (var volume in _latest.All) await _latest.FollowAsync(volume, stop);
-        await problems.TryAsync("look for later points", () => AddChangedAsync(stop));
+        await _latest.AddNewAsync(
+            served.All.Select(volume => volume.Id), mayList && options.Choice.Volume is null,
+            volume => volume.HasPointAfterAsync(AppliedIn(volume.Volume), stop), stop);
         await _latest.DropDeletedAsync();
-        foreach (var (name, volume) in served.ListNamed())
-            await problems.TryAsync($"read who has lost access to volume {name}", () => FollowListsAsync(name, volume, sids, stop));
+        foreach (var (name, volume, lists) in _lists)
+            await problems.TryAsync($"read who has lost access to volume {name}", () => FollowListsAsync(volume, lists, stop));
 
         return _latest.Records is { } records && _later.TryAdvance(records, _latest.Turn);
     }
@@ -84,31 +90,21 @@ internal sealed class SiteRevocations(
             volume.Served = narrowed;
     }
 
-    private bool IsNew(Guid volume, BackupPoint point) => !_applied.TryGetValue(volume, out var applied) || point.Chain.Last > applied;
+    private ObjectId? AppliedIn(Guid volume) => _applied.TryGetValue(volume, out var point) ? point : null;
 
-    private async Task AddChangedAsync(CancellationToken stop)
-    {
-        var wanted = options.Choice.Volume is null
-            ? (await backup.ListVolumesAsync(stop)).Select(volume => volume.Volume)
-            : served.All.Select(volume => volume.Id);
-        foreach (var id in wanted.Except(_latest.All.Select(volume => volume.Id)).ToList())
-        {
-            await problems.TryAsync($"look for later points of volume {id:D}", async () =>
-            {
-                if (await PointSearch.OpenAsync(backup.Of(id), null, stop) is { } search && IsNew(id, search.Head))
-                    await _latest.AddAsync(search, stop);
-            });
-        }
-    }
-
-    private async Task FollowListsAsync(string name, SiteVolume volume, SidMap sids, CancellationToken stop)
+    private async Task FollowListsAsync(SiteVolume volume, RevokedLists lists, CancellationToken stop)
     {
         var latest = _latest.All.FirstOrDefault(other => other.Id == volume.Id)?.Store;
-        if (latest?.Point is not { } point || !IsNew(volume.Id, point)) return;
+        if (latest?.Point?.Chain.Last is not { } point || point <= AppliedIn(volume.Id)) return;
 
-        var lists = new RevokedLists(name, sids, options.Choice.Time, warnings: []);
-        using (var rows = latest.OpenSnapshot()) lists.Read(rows);
+        using (var earlier = volume.Store.OpenSnapshot())
+        using (var later = latest.OpenSnapshot())
+        {
+            lists.Read(earlier, later, point.Writer.Turn);
+        }
+
         await NarrowAsync(volume, lists, stop);
-        _applied[volume.Id] = point.Chain.Last;
+        _applied[volume.Id] = point;
+        _narrowed.Clear();
     }
 }

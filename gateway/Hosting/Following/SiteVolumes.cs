@@ -72,18 +72,23 @@ internal sealed class SiteVolumes(Backup backup, ClusterSecret secret, SecondSit
 
     /// <summary>Adds the volumes that the records name, which costs no request if there are none. Failures are logged.</summary>
     /// <param name="lists">Also looks for other folders, in case no volume that is followed has the latest records.</param>
-    public Task AddNewAsync(bool lists, CancellationToken stop) => problems.TryAsync("look for new volumes", async () =>
-    {
-        var listed = lists ? (await backup.ListVolumesAsync(stop)).Select(one => one.Volume).Except(_deleted) : [];
-        if (options.Choice is not { At: null, Volume: null }) return;
-        foreach (var id in Existing.Union(listed).Except(_volumes.Keys).ToList())
+    public Task AddNewAsync(bool lists, CancellationToken stop) =>
+        AddNewAsync(Existing, lists, _ => Task.FromResult(options.Choice is { At: null, Volume: null }), stop);
+
+    /// <summary>The same for these volumes, as far as they are wanted.</summary>
+    public Task AddNewAsync(IEnumerable<Guid> known, bool lists, Func<VolumeBackup, Task<bool>> isWanted, CancellationToken stop) =>
+        problems.TryAsync("look for new volumes", async () =>
         {
-            await problems.TryAsync($"follow volume {id:D}", async () =>
+            var listed = lists ? (await backup.ListVolumesAsync(stop)).Select(one => one.Volume).Except(_deleted) : [];
+            foreach (var volume in known.Union(listed).Except(_volumes.Keys).Select(backup.Of).ToList())
             {
-                if (await PointSearch.OpenAsync(backup.Of(id), null, stop) is { } search) await AddAsync(search, stop);
-            });
-        }
-    });
+                await problems.TryAsync($"follow volume {volume.Volume:D}", async () =>
+                {
+                    if (await isWanted(volume) && await PointSearch.OpenAsync(volume, null, stop) is { } search)
+                        await AddAsync(search, stop);
+                });
+            }
+        });
 
     /// <summary>Call when only the volumes of <see cref="ListNamed"/> are served.</summary>
     public async Task DropDeletedAsync()

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Gateway.Cli;
+using Gateway.Protocol.Nfs3;
 using Gateway.SmbClient;
 using Gateway.Tests.Nfs.Rpc;
 
@@ -148,6 +149,37 @@ public sealed class EarlierPointTests : FireFixture
         Burn();
         await ReadAsync("restore", $"--point {before} --old-access");
         await using (await StartAsync()) Assert.That(await CallAsync("share show accounts"), Does.Contain("carl"));
+    }
+
+    [Test]
+    public async Task A_folder_that_was_deleted_since_has_its_last_list_or_none([Values] bool hasHistory)
+    {
+        string before;
+        await using (await StartAsync())
+        {
+            if (!hasHistory) await CallAsync("history off");
+            await AddBackupAsync();
+            foreach (var user in (string[])["ann", "bob"]) await CallAsync($"user add {user} --password-stdin", Password);
+            await CallAsync("share add accounts --write ann --write bob");
+            using var share = await MountAsync();
+            share.MkDir(share.Root, "shared-later");
+            await CallAsync("permission set /shared-later --write ann --write bob --yes");
+            before = await SyncAsync();
+
+            await CallAsync("share set accounts --remove bob --yes");
+            await CallAsync("share add later --directory shared-later --write ann --yes");
+            await CallAsync("share set later --remove bob --yes");
+            foreach (var name in (string[])["accounts", "later"]) await CallAsync($"share remove {name}");
+            foreach (var name in (string[])["accounts", "shared-later"]) Assert.That(share.RemoveDirectory(share.Root, name).Status, Is.EqualTo(Nfs3Status.Ok));
+            await CallAsync("backup sync");
+        }
+
+        Burn();
+        Assert.That(await ReadAsync("restore", $"--point {before}"), Does.Contain(hasHistory ? "lost access to /accounts in" : "/accounts in volume files was deleted"));
+        await using var restored = await StartAsync();
+        var list = await CallAsync("permission show /accounts");
+        Assert.That((list.Contains("ann", StringComparison.Ordinal), list.Contains("bob", StringComparison.Ordinal)), Is.EqualTo((hasHistory, false)), list);
+        if (hasHistory) Assert.That(await CallAsync("permission show /shared-later"), Does.Contain("ann").And.Not.Contain("bob"));
     }
 
     [Test]

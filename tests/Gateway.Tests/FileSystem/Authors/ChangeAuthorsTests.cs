@@ -163,6 +163,7 @@ public sealed class ChangeAuthorsTests : HistoryFixture
     [TestCase(AccessMask.GenericRead | AccessMask.Delete, false, false)]
     [TestCase(AccessMask.MaximumAllowed, false, false)]
     [TestCase(AccessMask.GenericRead | AccessMask.GenericWrite, true, true)]
+    [TestCase(AccessMask.ReadAttributes, false, true)]
     [TestCase(AccessMask.ReadAttributes | AccessMask.Delete, false, true)]
     [TestCase(AccessMask.GenericWrite, false, true)]
     public async Task An_open_that_may_read_and_writes_nothing_counts_as_a_read(AccessMask access, bool appends, bool isScratch)

@@ -172,11 +172,14 @@ public abstract class SecondSiteFixture : DisasterFixture
     private protected sealed class WatchedTarget(IBackupTarget target) : IBackupTarget
     {
         private int _listings;
+        private int _pointReads;
         private long _readBytes;
 
         public string Location => target.Location;
 
         public int Listings => Volatile.Read(ref _listings);
+
+        public int PointReads => Volatile.Read(ref _pointReads);
 
         public long ReadBytes => Interlocked.Read(ref _readBytes);
 
@@ -188,6 +191,7 @@ public abstract class SecondSiteFixture : DisasterFixture
         {
             var content = await target.GetAsync(name, offset, lengthMax, cancellation);
             if (name.Contains("/packs/", StringComparison.Ordinal)) Interlocked.Add(ref _readBytes, content?.Length ?? 0);
+            if (name.Contains("/points/", StringComparison.Ordinal)) Interlocked.Increment(ref _pointReads);
             return content;
         }
 

@@ -188,6 +188,7 @@ public sealed class SecondSiteTests : SecondSiteFixture
         await BackUpAsync();
         foreach (var user in (string[])["bob", "eve"]) await CallAsync($"user add {user} --password-stdin", Password);
         await CallAsync("share add accounts --write ann --write bob");
+        await CallAsync("share add other --write ann");
         using var original = await MountAsync();
         original.Write(original.Create(Find(original, "accounts"), "pay").Handle!.Value, 0, [1, 2, 3], Nfs3Stability.FileSync);
         await SyncAsync();
@@ -204,6 +205,13 @@ public sealed class SecondSiteTests : SecondSiteFixture
         await SyncAsync();
         await Eventually.HoldsAsync(() => !ReadsPay("bob") && ReadsPay("ann"));
         Assert.That((ReadsPay("bob"), CanLogOn("bob")), Is.EqualTo((false, true)));
+
+        await CallAsync("share remove accounts");
+        original.Remove(Find(original, "accounts"), "pay");
+        Assert.That(original.RemoveDirectory(original.Root, "accounts").Status, Is.EqualTo(Nfs3Status.Ok));
+        await SyncAsync();
+        await Eventually.HoldsAsync(() => !CanLogOn(share: "accounts") && ReadsPay("ann"));
+        Assert.That(ReadsPay("bob"), Is.False, "The folder was deleted since.");
 
         // A point that takes nobody off a share does not disturb the clients.
         using var ann = LogOn();
@@ -239,9 +247,11 @@ public sealed class SecondSiteTests : SecondSiteFixture
         }
 
         await using var site = await ServeAsync(new PointChoice(early));
+        var read = Source.PointReads;
         await AwaitPollAsync();
         await AwaitPollAsync();
         Assert.That((Directory.GetDirectories(Path.Join(Caches, "second-site")).Length, CanLogOn()), Is.EqualTo((1, false)));
+        Assert.That(Source.PointReads, Is.EqualTo(read), "A poll reads no point again.");
     }
 
     [Test]
