@@ -14,7 +14,7 @@ internal sealed record BenchOptions
         bench single --target ... --directory DIR [--rounds 5]
         bench flush  --directory DIR
         bench idle   --target ... --pid PID [--rounds 5]
-        bench degraded --target ... --pid PID --status URI [--rounds 5]
+        bench degraded --target ... --pid PID --status URI --token TOKEN [--rounds 5]
         bench write|read|creates --target ... [--name large] [--megabytes 200] [--depth 16]
         bench tree   --target ... --directory DIR [--name large] [--depth 16]
         bench churn  --target ... [--name large] [--files 2000] [--depth 16]
@@ -45,6 +45,8 @@ internal sealed record BenchOptions
     /// <summary>Where the gateway says how it stands.</summary>
     public Uri? Status { get; private init; }
 
+    public string? Token { get; private init; }
+
     /// <summary>The program <c>nasgate</c>, which restores files.</summary>
     public string? Nasgate { get; private init; }
 
@@ -68,7 +70,7 @@ internal sealed record BenchOptions
         "single" or "flush" or "tree" when Directory is null => "--directory",
         "flush" => null,
         "idle" when Pid == 0 => "--pid",
-        "degraded" when Pid == 0 || Status is null => "each of --pid and --status",
+        "degraded" when Pid == 0 || Status is null || Token is null => "each of --pid, --status and --token",
         "history" when Nasgate is null => "--nasgate",
         _ when Targets.Count == 0 => "--target",
         _ => null,
@@ -109,6 +111,7 @@ internal sealed record BenchOptions
         "--nasgate" => this with { Nasgate = value },
         "--directory" => this with { Directory = value },
         "--status" => this with { Status = new Uri(value) },
+        "--token" => this with { Token = value },
         "--rounds" => this with { Rounds = Number(name, value) },
         "--warm-up" => this with { WarmUpRounds = Number(name, value) },
         "--rest" => this with { Rest = TimeSpan.FromSeconds(Number(name, value)) },

@@ -8,7 +8,7 @@ namespace Gateway.Bench;
 /// What a node that hangs costs clients, and what they have left while it is brought level again. The node is hung by SIGSTOP:
 /// as by a disk that does not answer, its connections stay. With and without it take turns, so that the machine's moods are in both.
 /// </summary>
-internal sealed class Degraded(Target target, int node, Uri status, int rounds)
+internal sealed class Degraded(Target target, int node, Uri status, string token, int rounds)
 {
     private const int SignalContinue = 18;
     private const int SignalStop = 19;
@@ -102,7 +102,7 @@ internal sealed class Degraded(Target target, int node, Uri status, int rounds)
     private long Owed()
     {
         using var client = new HttpClient { Timeout = TimeSpan.FromSeconds(10) };
-        using var answer = client.Send(new HttpRequestMessage(HttpMethod.Get, status));
+        using var answer = client.Send(new HttpRequestMessage(HttpMethod.Get, status) { Headers = { Authorization = new("Bearer", token) } });
         using var document = JsonDocument.Parse(answer.Content.ReadAsStream());
         var volume = document.RootElement.GetProperty("volumes")[0];
         var areUp = volume.GetProperty("nodes").EnumerateArray().All(one => one.GetProperty("state").GetString() == "up");

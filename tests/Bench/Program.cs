@@ -23,7 +23,8 @@ var met = options.Command switch
     "growth" => new Growth(options.Targets[0], options.Size, options.Pid).Run(Console.Out, xid),
     "single" => new SingleWrites(options.Targets[0], options.Directory!, options.Rounds).Run(Console.Out, xid),
     "idle" => await new Idle(options.Targets[0], options.Size, options.Pid, options.Rounds).RunAsync(Console.Out, xid),
-    "degraded" => await new Degraded(options.Targets[0], options.Pid, options.Status!, options.Rounds).RunAsync(Console.Out, xid),
+    "degraded" => await new Degraded(options.Targets[0], options.Pid, options.Status!, options.Token!, options.Rounds)
+        .RunAsync(Console.Out, xid),
     "flush" => PrintFlush(options.Directory!),
     "write" or "read" => PrintRate(options, xid),
     "creates" => await PrintCreatesAsync(options, xid),

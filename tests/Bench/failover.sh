@@ -103,7 +103,11 @@ holders() {
   done
 }
 
-status_of() { on "$1" curl -s -m 5 http://127.0.0.1:8080/api/status | tr -d ' \n' || true; }
+status_of() {
+  [ -s "$work/viewer" ] || ask "$1" token add bench --role viewer >"$work/viewer" 2>/dev/null || return 0
+  on "$1" curl -s -m 5 --oauth2-bearer "$(<"$work/viewer")" http://127.0.0.1:8080/api/v1/status | tr -d ' \n' || true
+}
+
 epoch() { status_of "$(holders)" | grep -o '"epoch":[0-9]*' | sed -n '1s/.*://p'; }
 takes_part() { [[ $(status_of "$1") =~ \"role\":\"(owner|standby)\" ]]; }
 is_whole() { [ "$(holders | wc -l)" = 1 ] && takes_part 1 && takes_part 2 && takes_part 3; }

@@ -20,7 +20,12 @@ ratio() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.2f", a / b }'; }
 ask() { NASGATE_SECRET_FILE=$work/secret "${inside[@]}" "$nasgate" "${@:2}" --http-port $((18100 + $1)); }
 target() { echo "$2=$address:$((12100 + $1)):$((12100 + $1)):/files"; }
 load() { "${inside[@]}" dotnet "$program" "$2" --target "$(target "$1" nasgate)" "${@:3}"; }
-status_of() { "${inside[@]}" curl -fs "http://127.0.0.1:$((18100 + $1))/api/status"; }
+
+status_of() {
+  [ -s "$work/c$1/viewer" ] || ask "$1" token add "bench$1" --role viewer >"$work/c$1/viewer" 2>/dev/null || return
+  "${inside[@]}" curl -fs --oauth2-bearer "$(<"$work/c$1/viewer")" "http://127.0.0.1:$((18100 + $1))/api/v1/status"
+}
+
 until_status() { until status_of "$1" | jq -e ".volumes[0] | $2" >/dev/null; do sleep 0.2; done; }
 
 start_node() { # CLUSTER NODE

@@ -10,7 +10,7 @@ ask() { "$nasgate" "$@" --data "$data"; }
 mebibytes() { { du -scm "$@" 2>/dev/null || true; } | tail -n 1 | cut -f1; }
 
 used() {
-  curl -sf --noproxy '*' http://127.0.0.1:8080/api/status | jq '.volumes[0] | (.totalBytes - .availableBytes) / 1048576'
+  ask status --json | jq '.volumes[0] | (.totalBytes - .availableBytes) / 1048576'
 }
 
 await() {

@@ -2,7 +2,6 @@ using System.Net;
 using Gateway.Administration.Api.Access;
 using Gateway.Administration.Api.Files;
 using Gateway.Administration.Api.Transport;
-using Gateway.Administration.Api.Unversioned;
 using Gateway.Administration.Operations;
 using Gateway.Cluster.Reports;
 using Gateway.Hosting;
@@ -32,7 +31,6 @@ internal sealed class ApiParts : IAsyncDisposable
             Names = presence.ListMountNames,
         };
         gateway.Server.TlsIdentities = _nfs.Choose;
-        Unversioned = new UnversionedRoutes(operations);
         Logons = new Logons(gateway, new PasswordLogon(gateway, operations.Accounts));
         Peers = new Peers(gateway);
         Selections = new Selections(gateway.Time);
@@ -50,8 +48,6 @@ internal sealed class ApiParts : IAsyncDisposable
     public GatewayOperations Operations { get; }
 
     public GatewayParts Gateway => Operations.Gateway;
-
-    public UnversionedRoutes Unversioned { get; }
 
     public ConsoleCertificates Certificates { get; }
 

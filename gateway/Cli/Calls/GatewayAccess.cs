@@ -3,6 +3,7 @@ using Gateway.Administration.Api.Access;
 using Gateway.Administration.Api.Client;
 using Gateway.Administration.Api.Transport;
 using Gateway.Cluster.Backups;
+using Gateway.Cluster.Reports;
 using Gateway.Identity.Users;
 using Gateway.Network.Sockets;
 using Gateway.Replication.Links;
@@ -22,19 +23,6 @@ internal sealed class GatewayAccess(CommonSettings common, Func<string, string?>
         return isLocal ? null : SavedLogin.Read(SavedLogin.FileOf(environment));
     }
 
-    /// <summary>The port for <see cref="UnversionedClient"/>.</summary>
-    /// <exception cref="StartException">The gateway on the port does not match <c>--data</c> or <c>--secret-file</c>.</exception>
-    public async Task<int> FindPortAsync(ParseResult parse, CancellationToken stop)
-    {
-        if (parse.GetResult(common.Data.Option) is null && parse.GetResult(common.SecretFile.Option) is null)
-            return common.HttpPort.Read(parse, Sources(parse));
-
-        var (_, port, secret) = PlaceOf(parse);
-        return (await UnversionedClient.GetStatusAsync(port, stop)).ClusterId == secret.Cluster.ToString()
-            ? port
-            : throw new StartException($"the gateway on port {port} has another secret: specify the right --http-port");
-    }
-
     /// <summary>The options of a command line that selected the gateway, each with a space in front. None of them is a secret.</summary>
     public string FormatOptions(ParseResult parse) => string.Concat(
         from option in common.PlaceOptions
@@ -48,27 +36,30 @@ internal sealed class GatewayAccess(CommonSettings common, Func<string, string?>
     public ApiClient OpenLocal(ParseResult parse)
     {
         var place = PlaceOf(parse);
-        if (new RestoreMarks(place.Data).IsRehearsal && IsRealSite(place.HttpPort))
+        if (new RestoreMarks(place.Data).IsRehearsal && IsRealSite(place))
         {
             throw new SettingException(
                 $"{place.Data} is a rehearsal, and the gateway on port {place.HttpPort} is not: specify the right --http-port",
                 ErrorCode.Conflict);
         }
 
-        return OpenWithSecret(
-            place.Secret, new HostPort("127.0.0.1", place.HttpPort), $"on port {place.HttpPort} of this machine",
-            "has another secret: specify --data or --http-port. If it runs an older version, restart it");
+        return OpenLocal(place);
     }
 
     public ApiClient OpenWithSecret(ParseResult parse, HostPort gateway) =>
         OpenWithSecret(PlaceOf(parse).Secret, gateway, $"at {gateway}", "has another secret");
 
-    private static bool IsRealSite(int port)
+    private ApiClient OpenLocal(GatewayPlace place) => OpenWithSecret(
+        place.Secret, new HostPort("127.0.0.1", place.HttpPort), $"on port {place.HttpPort} of this machine",
+        "has another secret: specify --data or --http-port. If it runs an older version, restart it");
+
+    // A rehearsal has the secret of the real site.
+    private bool IsRealSite(GatewayPlace place)
     {
+        using var api = OpenLocal(place);
         try
         {
-            return UnversionedClient.GetStatusAsync(port, CancellationToken.None).GetAwaiter().GetResult()
-                .RestoredSite?.IsRehearsal != true;
+            return api.AskAsync<StatusReport>($"GET status", null, default).GetAwaiter().GetResult().RestoredSite?.IsRehearsal != true;
         }
         catch (StartException)
         {

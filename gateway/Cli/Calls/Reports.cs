@@ -7,21 +7,20 @@ using Gateway.Settings;
 
 namespace Gateway.Cli.Calls;
 
-/// <summary>
-/// Gets the reports of <c>status</c>, <c>verify</c> and <c>heal</c> from the API. A caller on the gateway's machine that has no
-/// credentials for it falls back to <see cref="UnversionedClient"/>.
-/// </summary>
+/// <summary>Gets the reports of <c>status</c>, <c>verify</c> and <c>heal</c> from the API.</summary>
 internal static class Reports
 {
     /// <summary>The volumes as their owners see them after a login, and otherwise as the local gateway does.</summary>
-    public static async Task<StatusReport> GetStatusAsync(Invocation run) =>
-        await TryGetStatusAsync(run) ?? await UnversionedClient.GetStatusAsync(await FindPortAsync(run), run.Stop);
-
-    /// <summary>The same with the machines, if the cluster has any, and the reports of all gateways. Both need credentials.</summary>
-    public static async Task<(StatusReport Own, Gathered<GatewayReport>? All)> GetWholeStatusAsync(Invocation run)
+    public static async Task<StatusReport> GetStatusAsync(Invocation run)
     {
-        if (await TryGetStatusAsync(run) is not { } status)
-            return (await UnversionedClient.GetStatusAsync(await FindPortAsync(run), run.Stop), null);
+        var status = await run.AskAsync<StatusReport>($"GET status");
+        return run.IsLocal ? status : status with { Volumes = await run.AskAsync<List<VolumeReport>>($"GET volumes") };
+    }
+
+    /// <summary>The same with the machines, if the cluster has any, and the reports of all gateways.</summary>
+    public static async Task<(StatusReport Own, Gathered<GatewayReport> All)> GetWholeStatusAsync(Invocation run)
+    {
+        var status = await GetStatusAsync(run);
 
         // Both wait for a gateway that hangs.
         var all = run.AskAsync<Gathered<GatewayReport>>($"GET gateways");
@@ -32,10 +31,10 @@ internal static class Reports
     public static async Task<bool> IsRehearsalAsync(Invocation run) =>
         (await run.AskAsync<StatusReport>($"GET status")).RestoredSite is { IsRehearsal: true };
 
-    /// <summary>The owners' views of the volumes that the status shows as a standby. None for a caller without credentials.</summary>
+    /// <summary>The owners' views of the volumes that the status shows as a standby.</summary>
     public static async Task<IReadOnlyList<VolumeReport>> GetOwnedAsync(Invocation run, StatusReport status)
     {
-        if (status.Volumes.All(volume => volume.Role == "owner") || await TryGetStatusAsync(run) is null) return [];
+        if (status.Volumes.All(volume => volume.Role == "owner")) return [];
 
         return (await run.AskAsync<List<VolumeReport>>($"GET volumes")).FindAll(volume => volume.Role == "owner");
     }
@@ -50,39 +49,18 @@ internal static class Reports
 
     public static async Task<VerifyReport> VerifyAsync(Invocation run, string? path)
     {
-        if (await TryGetStatusAsync(run) is not { } status)
-            return await UnversionedClient.VerifyAsync(await FindPortAsync(run), path, run.Stop);
-
-        var reports = await AskEachAsync(run, status, path, (volume, inner) =>
+        var reports = await AskEachAsync(run, path, (volume, inner) =>
             new JobWait(run, volume).AskAsync($"POST volumes/{volume}/verify?path={inner}", null, job => job.Verify));
         return reports is [var only] ? only : VerifyReport.Sum(reports);
     }
 
-    public static async Task<HealReport> HealAsync(Invocation run, string? path, bool now) => await TryGetStatusAsync(run) is { } status
-        ? HealReport.Sum(await AskEachAsync(run, status, path, (volume, inner) =>
-            run.AskAsync<HealReport>($"POST volumes/{volume}/heal?path={inner}&now={now}")))
-        : await UnversionedClient.HealAsync(await FindPortAsync(run), path, now, run.Stop);
-
-    private static Task<int> FindPortAsync(Invocation run) => run.Access.FindPortAsync(run.Parse, run.Stop);
-
-    /// <returns>Null if the secret is missing or unreadable, or the local gateway has another one or predates the API.</returns>
-    private static async Task<StatusReport?> TryGetStatusAsync(Invocation run)
-    {
-        try
-        {
-            var status = await run.AskAsync<StatusReport>($"GET status");
-            return run.IsLocal ? status : status with { Volumes = await run.AskAsync<List<VolumeReport>>($"GET volumes") };
-        }
-        catch (OperationException error) when (error.Code == ErrorCode.Unauthenticated && run.IsLocal)
-        {
-            return null;
-        }
-    }
+    public static async Task<HealReport> HealAsync(Invocation run, string? path, bool now) => HealReport.Sum(
+        await AskEachAsync(run, path, (volume, inner) => run.AskAsync<HealReport>($"POST volumes/{volume}/heal?path={inner}&now={now}")));
 
     // The API takes one volume at a time.
-    private static async Task<List<T>> AskEachAsync<T>(
-        Invocation run, StatusReport status, string? path, Func<string, string?, Task<T>> ask)
+    private static async Task<List<T>> AskEachAsync<T>(Invocation run, string? path, Func<string, string?, Task<T>> ask)
     {
+        var status = await GetStatusAsync(run);
         var all = status.Volumes.Select(volume => volume.Name).ToList();
         if (path is not null)
         {

@@ -1,4 +1,7 @@
 using System.CommandLine;
+using System.Net;
+using System.Net.Mime;
+using Gateway.Administration.Api;
 using Gateway.Cli.Calls;
 using Gateway.Cluster.Machines;
 using Gateway.Cluster.Machines.Twins;
@@ -64,21 +67,25 @@ internal sealed class CheckCommand(
             yield return new Finding(Verdict.Ok, "machine", "a witness; nasgate machine list on another machine shows its state");
     }
 
-    /// <summary>Detects any gateway on an HTTP port, whatever its secret and version. Null if a server is there but silent.</summary>
+    /// <summary>Detects a gateway on an HTTP port, whatever its secret. Null if a server is there but silent.</summary>
     private static async Task<bool?> IsGatewayAtAsync(int port, CancellationToken stop)
     {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }) { Timeout = Patience };
         try
         {
-            await UnversionedClient.GetStatusAsync(port, stop).WaitAsync(Patience, stop);
-            return true;
+            // A gateway refuses a caller without a token, unless it is still starting.
+            using var answer = await http.GetAsync(
+                $"http://{IPAddress.Loopback}:{port}{Route.Prefix}status", HttpCompletionOption.ResponseHeadersRead, stop);
+            return answer.Content.Headers.ContentType?.MediaType == MediaTypeNames.Application.ProblemJson
+                && answer.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable;
         }
-        catch (TimeoutException)
+        catch (TaskCanceledException error) when (error.InnerException is TimeoutException)
         {
             return null;
         }
-        catch (Exception error) when (Failure.IsOfCall(error) || error is SettingException)
+        catch (HttpRequestException)
         {
-            return error.Message.StartsWith(Hosting.AnswersFromStart.NotStarted, StringComparison.Ordinal);
+            return false;
         }
     }
 

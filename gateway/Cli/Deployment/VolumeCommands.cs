@@ -56,7 +56,7 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
         }
 
         var (own, all) = await Reports.GetWholeStatusAsync(run);
-        var cluster = all is null ? ClusterStatus.Of(own) : ClusterStatus.Of(all.Items, all.Silent);
+        var cluster = ClusterStatus.Of(all.Items, all.Silent);
         var volume = Pick(cluster.Volumes);
         var directories = await LayoutCommands.DescribeDirectoriesAsync(run, volume);
         run.Show(volume, console =>

@@ -18,7 +18,7 @@ internal sealed class StatusCommands(Verbs verbs)
     public Command Status() => verbs.Make("status", "Show the state of volumes and nodes, clients and rates", [verbs.Json], async run =>
     {
         var (own, all) = await Reports.GetWholeStatusAsync(run);
-        var cluster = all is null ? null : ClusterStatus.Of(all.Items, all.Silent);
+        var cluster = ClusterStatus.Of(all.Items, all.Silent);
         run.Show(new WholeStatus(own, cluster), console => StatusTables.Write(console, own, cluster));
     });
 

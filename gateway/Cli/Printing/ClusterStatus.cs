@@ -21,9 +21,6 @@ internal sealed record ClusterStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RestoredSiteReport? RestoredSite { get; init; }
 
-    /// <summary>For a caller who can ask only one gateway.</summary>
-    public static ClusterStatus Of(StatusReport own) => Of([new GatewayReport("", null, "", own, [])], []);
-
     public static ClusterStatus Of(IEnumerable<GatewayReport> answers, IEnumerable<string> silent)
     {
         var gateways = answers.OrderBy(gateway => gateway.Name, StringComparer.Ordinal).ToList();
@@ -55,10 +52,9 @@ internal sealed record ClusterStatus(
 internal sealed record WholeStatus : StatusReport
 {
     [SetsRequiredMembers]
-    public WholeStatus(StatusReport own, ClusterStatus? cluster)
+    public WholeStatus(StatusReport own, ClusterStatus cluster)
         : base(own) => Cluster = cluster;
 
     [JsonPropertyOrder(1)]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public ClusterStatus? Cluster { get; }
+    public ClusterStatus Cluster { get; }
 }

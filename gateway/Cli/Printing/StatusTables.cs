@@ -9,9 +9,8 @@ namespace Gateway.Cli.Printing;
 internal static class StatusTables
 {
     /// <param name="report">Of the gateway that was asked. Only what all gateways report alike is taken from it.</param>
-    public static void Write(IAnsiConsole console, StatusReport report, ClusterStatus? cluster = null)
+    public static void Write(IAnsiConsole console, StatusReport report, ClusterStatus cluster)
     {
-        cluster ??= ClusterStatus.Of(report);
         var all = cluster.Gateways.Select(gateway => gateway.Status).ToList();
         console.Print($"cluster {report.ClusterId}, up {TimeSpan.FromSeconds((long)all.Max(one => one.UptimeSeconds)):g}");
         // An older gateway lacks some fields.

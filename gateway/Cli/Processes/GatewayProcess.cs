@@ -1,7 +1,6 @@
 using System.Net;
 using Gateway.Administration.Api;
 using Gateway.Administration.Api.Transport;
-using Gateway.Administration.Api.Unversioned;
 using Gateway.Administration.Operations;
 using Gateway.Administration.Operations.Accounts;
 using Gateway.Administration.Operations.Machines;
@@ -107,14 +106,16 @@ internal sealed class GatewayProcess
             : null;
         var cluster = _setup.Control ?? _host.Add("control plane", () => ClusterControl.Open(
             _options.Control, _options.Process.DataDirectory, _secret.Cluster, _time, _loggers));
-        var answers = new AnswersFromStart(
-            () => cluster.Value.Problem is { } problem ? $"the control plane to answer: {problem}{_setup.ControlAdvice()}" : null);
         var certificates = _host.Add("console certificates", () => new ConsoleCertificates(_options, _secret, _time, _logger));
         var admin = _host.Add("HTTP port", _ => AdminEndpoint.ListenAsync(
-            _options.HttpPort, answers, _loggers, listen => TlsListening.IfAsked(listen, certificates.Value),
-            http => _answerApi?.Invoke(http) ?? Problems.WriteAsync(http, new ApiException(503, answers.Reason))));
+            _options.HttpPort, listen => TlsListening.IfAsked(listen, certificates.Value),
+            http => _answerApi?.Invoke(http) ?? Problems.WriteAsync(http, new ApiException(503, ExplainWait())), _loggers));
         _host.AddStep("wait for control plane", stop => _host.Lifetime.WaitForAsync("the control plane", cluster.Value.WaitAsync(stop)));
-        return new EarlyParts(readiness, cluster, certificates, admin, answers);
+        return new EarlyParts(readiness, cluster, certificates, admin);
+
+        string ExplainWait() => "the gateway has not started yet" + (cluster.Value.Problem is { } problem
+            ? $", it is waiting for the control plane to answer: {problem}{_setup.ControlAdvice()}"
+            : "");
     }
 
     private Part<GatewayParts> AddServers(EarlyParts early)
@@ -234,7 +235,6 @@ internal sealed class GatewayProcess
         _host.AddStep("HTTP requests", () =>
         {
             _answerApi = api.Value.Server.HandleAsync;
-            early.Answers.Begin(api.Value.Unversioned);
             early.Readiness?.Value.AnswerUpdatesBy(new UpdateReadiness(api.Value).IsCaughtUpAsync);
         }).StopsBy(_ => early.Admin.Value.DisposeAsync().AsTask());
         return api;
@@ -303,5 +303,5 @@ internal sealed class GatewayProcess
 
     private sealed record EarlyParts(
         Part<ReadinessEndpoint>? Readiness, Part<ClusterControl> Cluster, Part<ConsoleCertificates> Certificates,
-        Part<AdminEndpoint> Admin, AnswersFromStart Answers);
+        Part<AdminEndpoint> Admin);
 }

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.Json.Serialization.Metadata;
 using Gateway.Network.Sockets;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -10,9 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Cluster.Reports;
 
-/// <summary>
-/// The HTTP port of a gateway, with the unversioned routes that scripts rely on. Loopback only.
-/// </summary>
+/// <summary>The port of the console and the API on loopback.</summary>
 internal sealed class AdminEndpoint : IAsyncDisposable
 {
     private const int RequestBytesMax = 16 << 10;
@@ -24,52 +21,14 @@ internal sealed class AdminEndpoint : IAsyncDisposable
 
     private AdminEndpoint(WebApplication application) => _application = application;
 
-    /// <summary>The handlers of the routes.</summary>
-    public interface IAnswers
-    {
-        StatusReport Status();
-
-        /// <returns>Null if the path does not exist.</returns>
-        Task<VerifyReport?> VerifyAsync(string? path, CancellationToken cancellation);
-
-        /// <param name="path">Null for everything.</param>
-        /// <param name="now">Copies the owed slices before it answers.</param>
-        /// <returns>Null if the path does not exist.</returns>
-        Task<HealReport?> HealAsync(string? path, bool now, CancellationToken cancellation);
-
-        /// <param name="message">Sealed by <see cref="AdminSeal"/>.</param>
-        /// <returns>The sealed answer; null if the caller does not know the cluster's secret.</returns>
-        Task<byte[]?> ChangeUsersAsync(byte[] message, CancellationToken cancellation);
-
-        /// <inheritdoc cref="ChangeUsersAsync"/>
-        Task<byte[]?> ChangeNodesAsync(byte[] message, CancellationToken cancellation);
-
-        /// <inheritdoc cref="ChangeUsersAsync"/>
-        Task<byte[]?> ChangeVolumesAsync(byte[] message, CancellationToken cancellation);
-    }
-
     /// <exception cref="StartException">The port is in use.</exception>
-    /// <param name="others">Answers the requests for all other paths.</param>
     public static async Task<AdminEndpoint> ListenAsync(
-        int port, IAnswers answers, ILoggerFactory loggers, Action<ListenOptions>? listen = null, RequestDelegate? others = null)
+        int port, Action<ListenOptions> listen, RequestDelegate answer, ILoggerFactory loggers)
     {
-        var application = Build(new IPEndPoint(IPAddress.Loopback, port), listen ?? (_ => { }), loggers);
-        application.Use(RefuseForeignHosts);
-        if (others is not null) application.MapWhen(context => !IsOwn(context.Request.Path), branch => branch.Run(others));
-        application.UseRouting();
-        application.Use(ReportUnavailableAsync);
-        application.MapGet("/api/status", () => Results.Json(answers.Status(), StatusJson.Default.StatusReport));
-        application.MapPost("/api/verify", (string? path, CancellationToken aborted) =>
-            AnswerAsync(path, answers.VerifyAsync(path, aborted), VerifyJson.Default.VerifyReport));
-        application.MapPost("/api/heal", (string? path, bool? now, CancellationToken aborted) =>
-            AnswerAsync(path, answers.HealAsync(path, now ?? false, aborted), HealJson.Default.HealReport));
-        application.MapPost("/api/users", (HttpRequest request, CancellationToken aborted) =>
-            AnswerSealedAsync(answers.ChangeUsersAsync, request, aborted));
-        application.MapPost("/api/nodes", (HttpRequest request, CancellationToken aborted) =>
-            AnswerSealedAsync(answers.ChangeNodesAsync, request, aborted));
-        application.MapPost("/api/volumes", (HttpRequest request, CancellationToken aborted) =>
-            AnswerSealedAsync(answers.ChangeVolumesAsync, request, aborted));
-        return new AdminEndpoint(await HttpEndpoint.StartAsync(application, new(IPAddress.Loopback, port), PortUse.Administration));
+        var address = new IPEndPoint(IPAddress.Loopback, port);
+        var application = Build(address, listen, loggers);
+        application.Use(RefuseForeignHosts).Run(answer);
+        return new AdminEndpoint(await HttpEndpoint.StartAsync(application, address, PortUse.Administration));
     }
 
     /// <summary>An HTTP server with the limits of the API, not yet started.</summary>
@@ -95,8 +54,6 @@ internal sealed class AdminEndpoint : IAsyncDisposable
         await _application.DisposeAsync();
     }
 
-    private static bool IsOwn(PathString path) => path.StartsWithSegments("/api") && !path.StartsWithSegments("/api/v1");
-
     // A web page in a browser on this host must not reach this port through a name that resolves to loopback. Over TLS the
     // certificate prevents that.
     private static Task RefuseForeignHosts(HttpContext context, RequestDelegate next)
@@ -106,34 +63,5 @@ internal sealed class AdminEndpoint : IAsyncDisposable
 
         context.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;
         return Task.CompletedTask;
-    }
-
-    private static async Task ReportUnavailableAsync(HttpContext context, RequestDelegate next)
-    {
-        try
-        {
-            await next(context);
-        }
-        catch (Exception error) when (error is StartException or OperationException { Code: ErrorCode.Unavailable })
-        {
-            await Results.Text(error.Message, statusCode: StatusCodes.Status503ServiceUnavailable).ExecuteAsync(context);
-        }
-    }
-
-    private static async Task<IResult> AnswerAsync<TReport>(string? path, Task<TReport?> answer, JsonTypeInfo<TReport> type)
-        where TReport : class =>
-        await answer is { } report
-            ? Results.Json(report, type)
-            : Results.Text($"'{path}' does not exist", statusCode: StatusCodes.Status404NotFound);
-
-    private static async Task<IResult> AnswerSealedAsync(
-        Func<byte[], CancellationToken, Task<byte[]?>> change, HttpRequest request, CancellationToken aborted)
-    {
-        using var message = new MemoryStream();
-        await request.Body.CopyToAsync(message, aborted);
-        var answer = await change(message.ToArray(), aborted);
-        return answer is null
-            ? Results.StatusCode(StatusCodes.Status403Forbidden)
-            : Results.Bytes(answer, "application/octet-stream");
     }
 }

@@ -4,22 +4,16 @@ using Gateway.Replication.Links;
 
 namespace Gateway.Cluster.Reports;
 
-/// <summary>
-/// Seals the administration's requests and answers. All local users can reach loopback, and any of them can listen on the port
-/// while no gateway does. Only a holder of the cluster's secret can create a valid request, read it or answer it.
-/// </summary>
+/// <summary>Seals stored settings and records, so that only a holder of the cluster's secret can read or make them.</summary>
 /// <remarks>A message is a nonce, the text encrypted by AES-256-GCM, and the tag. Any thread.</remarks>
 internal sealed class AdminSeal(ClusterSecret secret)
 {
-    public const int NonceBytes = 12;
-
+    private const int NonceBytes = 12;
     private const int TagBytes = 16;
 
     private readonly byte[] _key = secret.DeriveKey("nasgate administration");
 
-    /// <param name="context">
-    /// What the text belongs to: empty for a request about users, a fixed word for other requests, and the request for an answer.
-    /// </param>
+    /// <param name="context">What the text belongs to. It opens only with the same.</param>
     public byte[] Seal(ReadOnlySpan<byte> text, ReadOnlySpan<byte> context)
     {
         var message = new byte[NonceBytes + text.Length + TagBytes];

@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Gateway.Cluster.Reports;
 
 /// <summary>What <c>nasgate heal --json</c> prints: the slices that nodes lack.</summary>
@@ -41,7 +39,3 @@ internal sealed record OwingReport(string Volume, string Node, string State, lon
 /// <param name="Bytes">How much of the file is still to be copied.</param>
 /// <param name="Nodes">The nodes that lack a part of the file.</param>
 internal sealed record OwedFileReport(string Path, long Bytes, IReadOnlyList<string> Nodes);
-
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]
-[JsonSerializable(typeof(HealReport))]
-internal sealed partial class HealJson : JsonSerializerContext;

@@ -83,8 +83,3 @@ internal sealed record RatesReport
 
     public required double WrittenBytes { get; init; }
 }
-
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]
-[JsonSerializable(typeof(StatusReport))]
-[JsonSerializable(typeof(IReadOnlyList<VolumeReport>))]
-internal sealed partial class StatusJson : JsonSerializerContext;

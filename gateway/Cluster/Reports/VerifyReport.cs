@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Gateway.Cluster.Reports;
 
 /// <summary>What <c>nasgate verify --json</c> prints.</summary>
@@ -45,7 +43,3 @@ internal sealed record VerifyReport
 /// <param name="What">The slice or journal entry. Without a node: the volume, its quotas, or where a file cannot be read.</param>
 /// <param name="Problem">How the copy differs.</param>
 internal sealed record DifferenceReport(string Node, string What, string Problem);
-
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]
-[JsonSerializable(typeof(VerifyReport))]
-internal sealed partial class VerifyJson : JsonSerializerContext;

@@ -18,7 +18,7 @@ boot() { # MACHINE COMMAND...
   await "machine $1" grep '^nasgate: ready' "$site/$1/nasgate.log"
 }
 
-volume_status() { on 1 curl -sSf http://127.0.0.1:8080/api/status | jq -e ".volumes[0] | $1"; }
+volume_status() { on 1 curl -sSf --oauth2-bearer "$viewer" http://127.0.0.1:8080/api/v1/status | jq -e ".volumes[0] | $1"; }
 
 has_all_copies() { volume_status '.role == "owner" and all(.nodes[]; .state == "up" and .pendingBytes + .owedSlices == 0)'; }
 
@@ -40,6 +40,7 @@ start_nasgate() {
   data=${1/mixed/ssd}/data
   add_machines "$1" 1 2 3
   boot 1 up --listen 0.0.0.0
+  viewer=$(administer 1 token add bench --role viewer 2>/dev/null)
   for machine in 2 3; do join_machine "$machine"; done
   await "a copy on each machine" is_tolerant
   # The kernel does not know the kinds of these disks.

@@ -3,7 +3,6 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Text.Json;
 using Gateway.Cli;
-using Gateway.Cli.Calls;
 using Gateway.Cli.Processes;
 using Gateway.Cluster.Reports;
 using Gateway.EtcdServer;
@@ -71,7 +70,7 @@ public abstract class DisasterFixture
         {
             try
             {
-                found = (await UnversionedClient.GetStatusAsync(HttpPort, default)).Volumes.FirstOrDefault(volume => volume.Name == "files");
+                found = (await LocalStatus.GetAsync(Options.Process.SecretFile, HttpPort)).Volumes.FirstOrDefault(volume => volume.Name == "files");
                 return found is not null && holds(found);
             }
             catch (Exception starting) when (Failure.IsOfCall(starting))

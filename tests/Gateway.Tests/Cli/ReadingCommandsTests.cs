@@ -91,36 +91,38 @@ public sealed class ReadingCommandsTests : CommandFixture
     }
 
     [Test]
-    public async Task The_status_has_its_released_form()
-    {
-        var printed = await RunAsync("status --json");
-        var type = StatusJson.Default.StatusReport;
-        var released = JsonSerializer.Serialize(JsonSerializer.Deserialize(printed, type)!, type);
-        Assert.That(printed, Does.StartWith($"{released[..^2]},\n  \"cluster\": {{"));
-    }
+    public async Task The_view_of_the_cluster_is_the_last_field_of_the_status() =>
+        Assert.That(JsonNode.Parse(await RunAsync("status --json"))!.AsObject().Last().Key, Is.EqualTo("cluster"));
 
-    // Only the API writes an audit record.
     [Test]
-    public async Task With_the_secret_reports_come_from_the_API([Values("verify", "heal")] string command)
+    public async Task Reports_about_files_are_audited([Values("verify", "heal")] string command)
     {
         await RunAsync(command);
         await UntilAsync(async () => (await RunAsync("audit --did administer")).Contains($"volumes/files/{command}"));
     }
 
     [Test]
-    public async Task Without_credentials_reports_come_from_the_loopback_port([Values("missing", "damaged", "foreign")] string secret)
+    public async Task Without_credentials_there_is_no_report([Values("missing", "damaged", "foreign")] string secret)
     {
         var file = Path.Combine(Options.Process.DataDirectory, secret);
         if (secret != "missing") SharedSecret.LoadOrCreate(file);
         if (secret == "damaged") await File.WriteAllTextAsync(file, "x");
-        Task<string> RunWithoutAsync(string line, int code = 0) =>
-            RunAsync($"{line} --http-port {Options.HttpPort}", name => name == "NASGATE_SECRET_FILE" ? file : null, code: code);
+        foreach (var line in (string[])["status", "verify /files", "heal", "volume list", "volume show files", "history show", "user list"])
+        {
+            var printed = await RunAsync($"{line} --json --http-port {Options.HttpPort}", name => name == "NASGATE_SECRET_FILE" ? file : null, code: 1);
+            Assert.That((printed, Errors.Contains("\"code\":\"unauthenticated\"", StringComparison.Ordinal)), Is.EqualTo(("", true)), line);
+        }
+    }
 
-        Assert.That(await RunWithoutAsync("status"), Does.Contain("volume files: "));
-        Assert.That(await RunWithoutAsync("verify /files"), Does.EndWith("clean"));
-        Assert.That(await RunWithoutAsync("heal"), Is.EqualTo("nothing to heal"));
-        await RunWithoutAsync("user list --json", code: 1);
-        Assert.That(Errors, Does.Contain("\"code\":\"unauthenticated\""));
+    [Test]
+    public async Task No_route_answers_without_a_version(
+        [Values("GET", "POST")] string method, [Values("status", "verify?path=/files", "heal", "users", "nodes", "volumes")] string route)
+    {
+        using var client = new HttpClient();
+        using var request = new HttpRequestMessage(HttpMethod.Parse(method), $"http://127.0.0.1:{Options.HttpPort}/api/{route}");
+        using var answer = await client.SendAsync(request);
+        Assert.That((int)answer.StatusCode, Is.EqualTo(404));
+        Assert.That(await answer.Content.ReadAsStringAsync(), Does.Contain("/api/v1/openapi.json"));
     }
 
     [Test]

@@ -2,6 +2,7 @@ using Gateway.Administration.Api.Resources;
 using Gateway.Cli.Printing;
 using Gateway.Cluster.Reports;
 using Gateway.Replication.Links.Tls;
+using Spectre.Console;
 
 namespace Gateway.Tests.Cli;
 
@@ -16,7 +17,7 @@ public sealed class StatusTablesTests
     {
         using var output = new StringWriter();
         LoopReport[] loops = [.. "one two three".Split(' ').Select(name => new LoopReport { Name = $"watch {name}", LastError = "no leader", FailingSince = DateTimeOffset.UnixEpoch })];
-        StatusTables.Write(Terminal.Open(isRedirected: true, output), Report() with { Loops = loops });
+        Write(Terminal.Open(isRedirected: true, output), Report() with { Loops = loops });
         Assert.That(output.ToString(), Does.Contain("cannot watch one, nor do 2 other tasks, since 1970-01-01 00:00:00Z: no leader").And.Not.Contain("watch two"));
     }
 
@@ -24,7 +25,7 @@ public sealed class StatusTablesTests
     public void A_pipe_gets_a_line_a_node_without_colours()
     {
         var output = new StringWriter();
-        StatusTables.Write(Terminal.Open(isRedirected: true, output), Report());
+        Write(Terminal.Open(isRedirected: true, output), Report());
 
         var lines = output.ToString().Split('\n');
         Assert.That(output.ToString(), Does.Not.Contain(Escape));
@@ -41,7 +42,7 @@ public sealed class StatusTablesTests
         var output = new StringWriter();
         var console = Terminal.Open(isRedirected: true, output);
         console.Profile.Width = 80;
-        StatusTables.Write(console, Report() with { Volumes = [Volume("127.0.0.1:65535")] });
+        Write(console, Report() with { Volumes = [Volume("127.0.0.1:65535")] });
 
         var lines = output.ToString().Split('\n').Select(line => line.TrimEnd());
         var nodes = lines.Where(line => line.StartsWith("node", StringComparison.Ordinal)).ToArray();
@@ -55,7 +56,7 @@ public sealed class StatusTablesTests
     {
         var now = new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
         var output = new StringWriter();
-        StatusTables.Write(Terminal.Open(isRedirected: true, output), Report() with
+        Write(Terminal.Open(isRedirected: true, output), Report() with
         {
             Certificates =
             [
@@ -82,7 +83,7 @@ public sealed class StatusTablesTests
     {
         var volume = Volume("127.0.0.1:7001") with { Address = address, Exports = ["/files", "/projects"] };
         var output = new StringWriter();
-        StatusTables.Write(Terminal.Open(isRedirected: true, output), Report() with { Volumes = [volume] });
+        Write(Terminal.Open(isRedirected: true, output), Report() with { Volumes = [volume] });
 
         Assert.That(MountText.Place(volume), Is.EqualTo(expected));
         Assert.That(
@@ -217,6 +218,9 @@ public sealed class StatusTablesTests
 
     private static CertificateReport Certificate(LinkRole role, string name, TimeSpan left, DateTimeOffset now) =>
         CertificateReport.Of(new CertificateTerm(new LinkIdentity(Guid.Empty, role, name), now.AddYears(-1), now + left), now);
+
+    private static void Write(IAnsiConsole console, StatusReport own) =>
+        StatusTables.Write(console, own, ClusterStatus.Of([new GatewayReport("", null, "", own, [])], []));
 
     private static StatusReport Report() => new()
     {

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json;
 using Gateway.Administration.Api;
-using Gateway.Administration.Api.Unversioned;
 using Gateway.Cluster.Reports;
 
 namespace Gateway.Tests.Cli;

@@ -35,12 +35,14 @@ internal sealed class GatewayStatus : IDisposable
     /// <summary>The last answer, for the message of a failure.</summary>
     public string Last { get; private set; } = "no answer";
 
+    public void LogIn(string token) => _client.DefaultRequestHeaders.Authorization = new("Bearer", token);
+
     /// <summary>Null when it does not answer.</summary>
     public async Task<VolumeStanding?> VolumeAsync(string volume)
     {
         try
         {
-            Last = await _client.GetStringAsync("/api/status");
+            Last = await _client.GetStringAsync("/api/v1/status");
         }
         catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException)
         {

@@ -91,6 +91,9 @@ internal sealed class ScenarioCluster : IDisposable
     {
         foreach (var process in _processes) process.Start();
         foreach (var process in _processes.Skip(1)) await process.LineAsync("nasgate: ready", StartMax);
+        using var added = Run(FirstGatewayHost, null, "token", "add", "scenario", "--role", "viewer");
+        if (await added.EndAsync(StartMax) != 0) throw new InvalidOperationException(added.Output);
+        foreach (var status in _statuses) status.LogIn(added.StandardOutput.Trim());
         await CaughtUpAsync(StartMax);
         await AddUserAsync();
     }

@@ -23,8 +23,10 @@ internal static class UpkeepRoutes
     ];
 
     // The report of a file has its size and a digest of its content.
-    private static async Task<string> FindPathAsync(ApiCall call)
+    private static async Task<string?> FindPathAsync(ApiCall call)
     {
+        if (call["path"].Length == 0) return null;
+
         var volume = VolumeRoutes.Find(call).Name;
         if (call.Identity.Role < Role.Administrator) await FileVisit.Of(call).RequireReadableAsync(call["path"]);
         return $"/{volume}/{call["path"]}";
@@ -32,17 +34,15 @@ internal static class UpkeepRoutes
 
     private static async Task<VerifyReport> VerifyAsync(ApiCall call)
     {
-        var (volume, path) = (VolumeRoutes.Find(call).Name, call["path"].Length == 0 ? null : await FindPathAsync(call));
-        var report = await call.Operations.Verify.RunJobAsync(volume, path, call.JobTag, call.Aborted);
+        var (volume, path) = (VolumeRoutes.Find(call).Name, await FindPathAsync(call));
+        var report = await call.Operations.Verify.RunAsync(volume, path, call.JobTag, call.Aborted);
         return new PathMask(call).Apply(report ?? throw NothingAt(call));
     }
 
     private static async Task<HealReport> HealAsync(ApiCall call)
     {
         var (volume, now, mask) = (VolumeRoutes.Find(call).Name, call.Read("now", false), new PathMask(call));
-        var report = (call["path"].Length == 0
-            ? await call.Operations.Heal.RunForVolumeAsync(volume, now, call.Aborted)
-            : await call.Operations.Heal.RunAsync(await FindPathAsync(call), now, call.Aborted)) ?? throw NothingAt(call);
+        var report = await call.Operations.Heal.RunAsync(volume, await FindPathAsync(call), now, call.Aborted) ?? throw NothingAt(call);
         var top = $"/{volume}";
         var files = report.Files.Select(file => file with { Path = top + mask.Apply(volume, file.Path[top.Length..]) });
         return report with { Files = [.. files] };

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Administration.Api.Transport;
 
-/// <summary>The port of the console and the API on the network. The unversioned routes are not served here.</summary>
+/// <summary>The port of the console and the API on the network.</summary>
 internal sealed class HttpsEndpoint(WebApplication application) : IAsyncDisposable
 {
     public int Port => new Uri(application.Urls.First()).Port;

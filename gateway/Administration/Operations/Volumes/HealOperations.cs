@@ -8,7 +8,6 @@ using Gateway.Hosting.Volumes;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Slices;
-using Gateway.Settings;
 
 namespace Gateway.Administration.Operations.Volumes;
 
@@ -18,28 +17,16 @@ internal sealed class HealOperations(GatewayVolumes volumes, FileServer server)
     /// <summary>Without a path, the search for names ends after so many files. A large volume would take hours.</summary>
     private const int SearchedMax = 100_000;
 
-    /// <param name="path">A file or directory; null for all volumes that this gateway owns.</param>
+    /// <param name="path">A file or directory; null for the whole volume.</param>
     /// <param name="now">First copies the owed slices at full speed, until no more can be copied.</param>
     /// <param name="cancellation">Cancelled when the caller disconnects. The remaining slices are copied at the usual rate.</param>
     /// <returns>Null if the path does not exist.</returns>
     /// <exception cref="OperationException">Another gateway owns the volume.</exception>
-    public async Task<HealReport?> RunAsync(string? path, bool now, CancellationToken cancellation)
+    public async Task<HealReport?> RunAsync(string volume, string? path, bool now, CancellationToken cancellation)
     {
-        if (path is null)
-        {
-            var reports = new List<HealReport>();
-            foreach (var (name, lifecycle) in volumes.Lifecycles)
-            {
-                if (lifecycle.Owned is { } each && server.Find(name) is { } tree)
-                    reports.Add(await RunAsync(name, each, tree, [], null, now, cancellation));
-            }
-
-            return reports.Count > 0 ? HealReport.Sum(reports) : throw OtherOwner.Of(volumes.Statuses);
-        }
-
-        var volume = VolumePath.VolumeOf(path, name => volumes.Find(name) is not null) ?? GatewayOptions.FirstVolume;
         if (server.Find(volume) is not { } files || volumes.Find(volume)?.Owned is not { } owned)
             throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);
+        if (path is null) return await RunAsync(volume, owned, files, [], null, now, cancellation);
 
         // Buffered data belongs to the file too.
         await files.FlushAsync();
@@ -50,12 +37,6 @@ internal sealed class HealOperations(GatewayVolumes volumes, FileServer server)
         var only = collected.Slices.Select(slice => slice.Id).ToHashSet();
         return await RunAsync(volume, owned, files, names, only, now, cancellation);
     }
-
-    /// <exception cref="OperationException">Another gateway owns the volume.</exception>
-    public Task<HealReport> RunForVolumeAsync(string volume, bool now, CancellationToken cancellation) =>
-        volumes.Find(volume)?.Owned is { } owned && server.Find(volume) is { } tree
-            ? RunAsync(volume, owned, tree, [], null, now, cancellation)
-            : throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);
 
     private static async Task<HealReport> RunAsync(
         string volume, OwnedVolume owned, FileTree tree, IReadOnlyList<byte[]> names, HashSet<SliceId>? only, bool now,

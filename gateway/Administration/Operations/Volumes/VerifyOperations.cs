@@ -7,36 +7,16 @@ using Gateway.FileSystem.Trees;
 using Gateway.Hosting.Serving;
 using Gateway.Hosting.Volumes;
 using Gateway.Replication.Owner;
-using Gateway.Settings;
 
 namespace Gateway.Administration.Operations.Volumes;
 
 /// <summary>Verifies the volumes that this gateway owns. A result is null if the path does not exist.</summary>
 internal sealed class VerifyOperations(GatewayVolumes volumes, FileServer server)
 {
-    /// <summary>For a caller without credentials, who may store nothing. It ends with its request.</summary>
-    /// <param name="path">A file or directory; null for all volumes.</param>
-    public async Task<VerifyReport?> RunAsync(string? path, CancellationToken cancellation)
-    {
-        if (path is not null)
-        {
-            var volume = VolumePath.VolumeOf(path, name => volumes.Find(name) is not null) ?? GatewayOptions.FirstVolume;
-            return await RunWithoutRecordAsync(Plan(volume, path, null).Job, cancellation);
-        }
-
-        var reports = new List<VerifyReport>();
-        foreach (var (volume, lifecycle) in volumes.Lifecycles)
-        {
-            if (lifecycle.Owned is not null) reports.Add((await RunWithoutRecordAsync(Plan(volume, null, null).Job, cancellation))!);
-        }
-
-        return reports.Count > 0 ? VerifyReport.Sum(reports) : throw OtherOwner.Of(volumes.Statuses);
-    }
-
     /// <summary>Runs a job, which continues if the caller does not wait for its end.</summary>
     /// <param name="path">Null for the whole volume.</param>
     /// <param name="tag">See <see cref="JobRecord.Tag"/>.</param>
-    public async Task<VerifyReport?> RunJobAsync(string volume, string? path, string? tag, CancellationToken cancellation)
+    public async Task<VerifyReport?> RunAsync(string volume, string? path, string? tag, CancellationToken cancellation)
     {
         // A volume that takes no changes is the one that most needs to be verified.
         var (job, owned, tree) = Plan(volume, path, tag);

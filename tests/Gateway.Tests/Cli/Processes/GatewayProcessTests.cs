@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Gateway.Cli.Calls;
 using Gateway.Cli.Processes;
 using Gateway.EtcdServer;
 using Gateway.Network.Addresses;
@@ -41,7 +40,7 @@ public sealed class GatewayProcessTests
         Assert.That(await StatusAsync(port, "/ready"), Is.EqualTo(HttpStatusCode.ServiceUnavailable));
         Assert.That(await StatusAsync(port, "/ready/files"), Is.EqualTo(HttpStatusCode.ServiceUnavailable));
         Assert.That(
-            () => UnversionedClient.GetStatusAsync(_httpPort, default),
+            () => LocalStatus.GetAsync(Path.Combine(_directory, "secret"), _httpPort),
             Throws.TypeOf<OperationException>().With.Message.StartsWith("the gateway has not started yet"));
         Assert.That(running.IsCompleted, Is.False, "it still waits");
         await stop.CancelAsync();

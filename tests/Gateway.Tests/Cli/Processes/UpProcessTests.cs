@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Gateway.Cli;
-using Gateway.Cli.Calls;
 using Gateway.Cli.Processes;
 using Gateway.EtcdServer;
 using Gateway.Nfs.Exports;
@@ -74,7 +73,7 @@ public sealed class UpProcessTests(string commit)
         var running = UpProcess.RunAsync(options, Nodes, witness: false, stop.Token);
         try
         {
-            await Eventually.HoldsAsync(async () => (await WaitsAsync(options.HttpPort)).Contains("does not know", StringComparison.Ordinal));
+            await Eventually.HoldsAsync(async () => (await WaitsAsync(options)).Contains("does not know", StringComparison.Ordinal));
             Assert.That(() => NfsShare.Mount(new IPEndPoint(IPAddress.Loopback, options.NfsPort), options.NfsPort, "/files", 1),
                 Throws.InstanceOf<SocketException>());
 
@@ -91,11 +90,11 @@ public sealed class UpProcessTests(string commit)
         }
     }
 
-    private static async Task<string> WaitsAsync(int httpPort)
+    private static async Task<string> WaitsAsync(GatewayOptions options)
     {
         try
         {
-            var status = await UnversionedClient.GetStatusAsync(httpPort, default);
+            var status = await LocalStatus.GetAsync(options.Process.SecretFile, options.HttpPort);
             return status.Volumes is [var volume, ..] ? volume.Waits : "";
         }
         catch (Exception starting) when (Failure.IsOfCall(starting))

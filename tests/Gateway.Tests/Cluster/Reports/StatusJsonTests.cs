@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Gateway.Administration.Api;
 using Gateway.Cluster.Reports;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Members;
@@ -9,6 +10,8 @@ namespace Gateway.Tests.Cluster.Reports;
 /// <summary>Scripts read the output of <c>status --json</c>, so no byte of it may change.</summary>
 public sealed class StatusJsonTests
 {
+    private static readonly JsonSerializerOptions Indented = new(ApiJson.Options) { WriteIndented = true };
+
     private const string Expected = """
         {
           "clusterId": "cluster",
@@ -128,12 +131,12 @@ public sealed class StatusJsonTests
             Rates = new RatesReport { Requests = 3.5, ReadBytes = 4, WrittenBytes = 5 },
             ResidentBytes = 6,
         };
-        var served = JsonSerializer.Serialize(report, StatusJson.Default.StatusReport);
+        var served = JsonSerializer.Serialize(report, Indented);
         Assert.That(served, Is.EqualTo(Expected));
 
         // The command parses the gateway's answer and prints it again.
-        var read = JsonSerializer.Deserialize(served, StatusJson.Default.StatusReport)!;
-        Assert.That(JsonSerializer.Serialize(read, StatusJson.Default.StatusReport), Is.EqualTo(Expected));
+        var read = JsonSerializer.Deserialize<StatusReport>(served, Indented)!;
+        Assert.That(JsonSerializer.Serialize(read, Indented), Is.EqualTo(Expected));
     }
 
     private static VolumeStatus Status() => new()

@@ -76,13 +76,13 @@ public sealed class VolumeOperationsTests
         await Volumes.AddAsync("files", null, default);
         _volumes.Start();
         await Eventually.HoldsAsync(() => _volumes.Find("files") is not null);
-        await Assert.ThatAsync(() => heal.RunAsync(path, now: false, default), Fails.With(ErrorCode.Unavailable, "ask the one that does"));
+        await Assert.ThatAsync(() => heal.RunAsync("files", path, now: false, default), Fails.With(ErrorCode.Unavailable, "ask the one that does"));
 
         const string serving = """{ "gateway": "gw2", "epoch": 1, "addresses": ["10.0.0.2:2049"] }""";
         Assert.That(await _control.Control.CompareAndSetAsync("alive/volumes/files", 0, serving, default), Is.Not.Null);
         await Eventually.HoldsAsync(() => _volumes.Find("files")!.Status.Owner == "gw2");
-        await Assert.ThatAsync(() => heal.RunAsync(path, now: false, default), Fails.With(ErrorCode.Unavailable, "ask gw2"));
-        await Assert.ThatAsync(() => verify.RunAsync(path, default), Fails.With(ErrorCode.Unavailable, "ask gw2"));
+        await Assert.ThatAsync(() => heal.RunAsync("files", path, now: false, default), Fails.With(ErrorCode.Unavailable, "ask gw2"));
+        await Assert.ThatAsync(() => verify.RunAsync("files", path, null, default), Fails.With(ErrorCode.Unavailable, "ask gw2"));
     }
 
     [Test]

@@ -5,7 +5,7 @@ using Gateway.Identity.Users;
 using Gateway.Network.Addresses;
 using Microsoft.AspNetCore.Http;
 
-namespace Gateway.Administration.Api.Unversioned;
+namespace Gateway.Administration.Api;
 
 /// <summary>Tells a rolling update when it may stop the next gateway or node. Any thread.</summary>
 internal sealed class UpdateReadiness(ApiParts api)
