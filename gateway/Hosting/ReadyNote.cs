@@ -47,8 +47,8 @@ internal sealed record ReadyNote
     /// <summary>A user who may log on to the share; null if there is none yet.</summary>
     public required string? User { get; init; }
 
-    /// <summary>The password of the user that was just created; null if there were users already.</summary>
-    public required string? FirstPassword { get; init; }
+    /// <summary>The line about the password of the user that was just created; null if there were users already.</summary>
+    public required string? PasswordLine { get; init; }
 
     /// <inheritdoc cref="GatewayOptions.CommandOf"/>
     public required Func<string, string> Command { get; init; }
@@ -58,7 +58,7 @@ internal sealed record ReadyNote
 
     /// <summary>Describes the first volume, or another one that is served here. Returns null if none is served.</summary>
     public static async Task<ReadyNote?> TryMakeAsync(
-        GatewayOptions options, FileServer server, GatewayVolumes volumes, KnownUsers users, string? firstPassword)
+        GatewayOptions options, FileServer server, GatewayVolumes volumes, KnownUsers users, string? passwordLine)
     {
         var volume = server.Volumes.Order().OrderBy(name => name != GatewayOptions.FirstVolume).FirstOrDefault();
         if (volume is null || server.Protocols is not { } protocols || server.Find(volume) is not { } tree) return null;
@@ -78,7 +78,7 @@ internal sealed record ReadyNote
             Share = server.SharesOf(volume) is [var share, ..] ? share : null,
             User = users.Newest.Users.Values.Where(user => !user.Disabled).OrderBy(user => user.Name != FirstUser.Name)
                 .ThenBy(user => user.Uid).FirstOrDefault()?.Name,
-            FirstPassword = firstPassword,
+            PasswordLine = passwordLine,
             Command = options.CommandOf,
             NetworkAdvice = NetworkChoice.Advise(options),
         };
@@ -91,13 +91,7 @@ internal sealed record ReadyNote
         note.AppendLine();
         AppendNfs(note);
         if (Smb is not null && Share is not null) AppendSmb(note, Smb, Share);
-        if (FirstPassword is not null)
-        {
-            note.AppendLine();
-            var another = Command($"user passwd {FirstUser.Name}");
-            Append(note, $"SMB user {FirstUser.Name}, password {FirstPassword} (shown only now; change it with {another})");
-        }
-
+        if (PasswordLine is not null) note.AppendLine().AppendLine(PasswordLine);
         if (IPAddress.IsLoopback(Nfs.Address))
         {
             note.AppendLine();

@@ -23,6 +23,10 @@ internal sealed class Nasgate(LabNetwork network, LabDirectory directory)
     public HostProcess Start(params ReadOnlySpan<string> arguments) =>
         new([.. network.Prefix, Program, .. arguments], _environment);
 
+    /// <summary>As a person starts it. The process is that of the terminal, with which the program ends.</summary>
+    public HostProcess StartOnTerminal(params string[] arguments) => new(
+        [.. network.Prefix, "script", "-qefc", $"exec setpriv --pdeathsig KILL '{Program}' '{string.Join("' '", arguments)}'", "/dev/null"], _environment);
+
     public async Task<HostProcess> UpAsync(string data, params string[] more)
     {
         var process = Start(["up", "--data", data, "--listen", LabNetwork.HostAddress, .. more]);

@@ -210,9 +210,9 @@ test_deb() { # test_deb OLD_OR_NEW: what is installed first
   [ "$first" = new ] || check 'deb: the old one gets its settings' give_old_settings || return
   check 'deb: installs' install_deb "$first" || return
   check 'deb: starts' start_deb || return
-  check 'deb: takes a tree' put_tree "$unit_log"
+  check 'deb: takes a tree' put_tree "$unit_log" "$debian"
   [ "$first" = new ] || check 'deb: upgrades' upgrade_deb
-  check 'deb: gives the tree back' get_tree "$unit_log"
+  check 'deb: gives the tree back' get_tree "$unit_log" "$debian"
   check 'deb: verifies' inside nasgate verify
   check 'deb: trusts the public authorities' depends_on ca-certificates
   check 'deb: lets the network be chosen' network_can_be_chosen

@@ -76,20 +76,21 @@ offline() { nsenter --net="/proc/$network/ns/net" "$@"; }
 # has_served LOG TIMES: that often it has said that clients are served.
 has_served() { [ "$(grep -c '^nasgate: ready, serving' "$1")" = "$2" ]; }
 
-# client LOG COMMANDS: smbclient on what a gateway serves, by the port and the first password that are in its log.
+# client LOG COMMANDS [ROOT]: smbclient on what a gateway serves, by the port in its log. Only an earlier version logs the password.
 client() {
   local port password
   port=$(sed -n 's/^SMB on 127.0.0.1:\([0-9]*\);.*/\1/p' "$1" | tail -1)
   password=$(sed -n 's/^SMB user nas, password \([^ ]*\) .*/\1/p' "$1")
+  [ -n "$password" ] || password=$(<"${3:-}$(sed -n 's/^The password of the SMB user nas is in \([^ ]*\) .*/\1/p' "$1")")
   (cd "$work/files" && offline smbclient -s /dev/null -p "$port" //127.0.0.1/files -U "nas%$password" -m SMB3 -c "recurse ON; prompt OFF; $2")
 }
 
-put_tree() { client "$1" 'mput tree'; }
+put_tree() { client "$1" 'mput tree' "${@:2}"; }
 
 get_tree() {
   rm -rf "$work/files/back"
   mkdir "$work/files/back"
-  client "$1" 'lcd back; mget tree' && diff -r "$work/files/tree" "$work/files/back/tree"
+  client "$1" 'lcd back; mget tree' "${@:2}" && diff -r "$work/files/tree" "$work/files/back/tree"
 }
 
 make_tree() {

@@ -9,16 +9,16 @@ namespace Gateway.Cli.Processes;
 /// <summary>The end of the start-up text: warnings, the name of the server, and how to open the console.</summary>
 internal static class ConsoleNote
 {
-    /// <param name="isFirstStart">Adds a link that logs its user in as an administrator.</param>
-    public static string Of(ApiParts api, bool isFirstStart)
+    /// <param name="logsIn">Adds a link that logs its user in as an administrator.</param>
+    public static string Of(ApiParts api, bool logsIn)
     {
-        var code = isFirstStart
+        var code = logsIn
             ? "#start=" + api.Logons.Links.Make(new ApiIdentity(IdentityKind.Machine, "start", Role.Administrator))
             : "";
         var network = api.NetworkAddress is { } address
             ? $"\n  {address}/{code}\n  (its key has the SHA-256 {api.Certificates.Fingerprint})"
             : "";
-        var how = isFirstStart
+        var how = logsIn
             ? "The link works once and expires in an hour"
             : $"{api.Gateway.Options.CommandOf("console")} prints a link that logs you in";
         var notes = $"{Rehearsal(api)}{Exposure(api)}{FoundAs(api)}{RemoteUse(api)}";

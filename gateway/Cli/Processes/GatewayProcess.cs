@@ -281,12 +281,13 @@ internal sealed class GatewayProcess
 
         Log.Serving(_logger, (long)_time.GetElapsedTime(began).TotalMilliseconds);
         var password = _options.MakesFirstUser ? await FirstUser.TryMakeAsync(gateway.Users, _options.RootOwner, stop) : null;
+        var told = password is null ? null : FirstPasswordNote.Deliver(password, gateway.Options, FirstPasswordNote.MayPrintSecrets);
 
         // Null if the volume has been lost again in the meantime.
-        if (await ReadyNote.TryMakeAsync(gateway.Options, gateway.Server, gateway.Volumes, gateway.Users.Known, password) is { } note)
+        if (await ReadyNote.TryMakeAsync(gateway.Options, gateway.Server, gateway.Volumes, gateway.Users.Known, told) is { } note)
         {
-            await Console.Out.WriteLineAsync(
-                $"{note}\n\n{ConsoleNote.Of(api, isFirstStart: password is not null)}", CancellationToken.None);
+            var console = ConsoleNote.Of(api, logsIn: password is not null && FirstPasswordNote.MayPrintSecrets);
+            await Console.Out.WriteLineAsync($"{note}\n\n{console}", CancellationToken.None);
         }
     }
 

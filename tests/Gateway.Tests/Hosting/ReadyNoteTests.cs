@@ -20,7 +20,7 @@ public sealed class ReadyNoteTests
         Smb = new IPEndPoint(IPAddress.Any, 445),
         Share = "files",
         User = "ann",
-        FirstPassword = null,
+        PasswordLine = null,
         Command = what => $"./nasgate {what} --http-port 8081",
         NetworkAdvice = "",
     };
@@ -70,7 +70,7 @@ public sealed class ReadyNoteTests
     [Test]
     public void Version_4_is_offered_after_all_that_scripts_read()
     {
-        var lines = (Note with { FirstPassword = "secret", Nfs = new IPEndPoint(IPAddress.Loopback, 2049) }).ToString().Split('\n');
+        var lines = (Note with { PasswordLine = "secret", Nfs = new IPEndPoint(IPAddress.Loopback, 2049) }).ToString().Split('\n');
         Assert.That(lines[^1], Does.StartWith("NFS").And.EndWith(": ./nasgate setting set nfs4 on --http-port 8081").And.Contain("setfacl").And.Not.Contain("mount"));
         Assert.That(lines[..^1], Has.None.Contain("nfs4"));
         Assert.That((Note with { Exports = [] }).ToString(), Does.Not.Contain("nfs4"));

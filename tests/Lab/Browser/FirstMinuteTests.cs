@@ -15,8 +15,9 @@ public sealed class FirstMinuteTests
         using var guest = await GuestKernel.BootAsync(network, directory, "typed.sh", memoryMebibytes: 256);
         Assert.That(await guest.MarkedAsync("ready", Nasgate.StartMax));
         var nasgate = new Nasgate(network, directory);
-        using var gateway = nasgate.Start("up", "--data", directory["data"]);
+        using var gateway = nasgate.StartOnTerminal("up", "--data", directory["data"]);
         var link = (await gateway.LineAsync("  http://", Nasgate.StartMax)).Trim();
+        Assert.That((gateway.Output.Contains("SMB user nas, password "), File.Exists(Path.Join(directory["data"], "first-password"))), Is.EqualTo((true, false)));
         Assert.That(() => network.Mount(1), Throws.Exception, "only loopback is served at first");
 
         var user = SmbUser.New(directory, "nas");
@@ -47,8 +48,8 @@ public sealed class FirstMinuteTests
         (await guest.ReportAsync(Nasgate.StartMax)).AssertPassed("typed");
         using (var smb = new SmbTarget(network, user).Open()) Assert.That(smb.Exists("hello"));
 
-        await gateway.KillAsync();
-        using var again = nasgate.Start("up", "--data", directory["data"]);
+        await gateway.KillTreeAsync();
+        using var again = nasgate.StartOnTerminal("up", "--data", directory["data"]);
         Assert.That(await again.LineAsync("  https://", Nasgate.StartMax), Does.Not.Contain("#start"));
         using (var smb = new SmbTarget(network, user).Open()) Assert.That(smb.Exists("hello"));
         Assert.That(() => network.Mount(100), Throws.TypeOf<IOException>(), "only the named computer may mount");

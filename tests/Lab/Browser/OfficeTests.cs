@@ -34,7 +34,7 @@ public sealed class OfficeTests
         var variables = new Dictionary<string, string> { ["LAB_FOLDERS"] = string.Join(',', Folders) };
         using var guest = await GuestKernel.BootAsync(network, directory, "office.sh", variables, memoryMebibytes: 256);
         var nasgate = new Nasgate(network, directory);
-        using var gateway = nasgate.Start("up", "--data", directory["data"]);
+        using var gateway = nasgate.StartOnTerminal("up", "--data", directory["data"]);
         await using var browser = await LabBrowser.StartAsync(network, directory);
         await using var page = await browser.OpenAsync((await gateway.LineAsync("  http://", Nasgate.StartMax)).Trim());
         var users = People.Select((person, at) => SmbUser.New(directory, $"user{at}").WrittenAs(person.Name)).ToList();

@@ -22,8 +22,7 @@ public sealed class ReadmeTests
         _network = new LabNetwork();
         _nasgate = new Nasgate(_network, _directory);
         _gateway = await _nasgate.UpAsync(_directory["data"]);
-        var told = await _gateway.LineAsync("SMB user nas, password ", TimeSpan.FromSeconds(5));
-        _password = told.Split(' ')[4];
+        _password = (await File.ReadAllTextAsync(Path.Join(_directory["data"], "first-password"))).Trim();
         _guest = await LockingGuest.BootAsync(_network, _directory, await _nasgate.AddUserAsync("lab"));
         await _guest.RunAsync($"mkdir {Mount}; export PASSWD={_password}");
     }

@@ -23,8 +23,21 @@ public sealed class FirstStartTests
     public async Task The_first_user_gets_a_password_when_somebody_can_log_on_with_it()
     {
         Assert.That(await StartAsync(smbPort: 0), Does.Not.Contain("password"));
-        Assert.That(await StartAsync(FreePort.Find()), Does.Contain("SMB user nas, password "));
+        Assert.That(await StartAsync(FreePort.Find()), Does.Contain("password of the SMB user nas"));
         Assert.That(await StartAsync(FreePort.Find()), Does.Not.Contain("password"));
+    }
+
+    [Test]
+    public async Task Output_that_is_no_terminal_has_neither_the_password_nor_a_link_that_logs_in()
+    {
+        var file = Path.Join(_directory, "first-password");
+        await File.WriteAllTextAsync(file, "of a former cluster");
+        var printed = await StartAsync(FreePort.Find());
+
+        var password = (await File.ReadAllTextAsync(file)).Trim();
+        Assert.That(password, Does.Match(@"^(\w{5}\.){3}\w{5}$"));
+        Assert.That(printed, Does.Contain(file).And.Not.Contain(password).And.Not.Contain("#start"));
+        Assert.That(File.GetUnixFileMode(file), Is.EqualTo(UnixFileMode.UserRead | UnixFileMode.UserWrite));
     }
 
     private async Task<string> StartAsync(int smbPort)
