@@ -31,7 +31,10 @@ internal static partial class MountCommand
         return $"mount -t nfs {(options.Length == 0 ? "" : $"-o {options} ")}{Word($"{need?.Host ?? Bracketed(place.Host)}:{path}")} /mnt";
     }
 
-    /// <summary>The exports of a volume that version 4 reaches; null while that is off. An export hides those below its path.</summary>
+    /// <summary>
+    /// The exports of a volume that version 4 is sure to reach; null while that is off. On the way to one below another, the client needs
+    /// the flavor of the outer export, and the right to pass its directories.
+    /// </summary>
     public static IReadOnlyList<string>? ListNfs4(FileServer server, string volume)
     {
         if (!server.Nfs4.IsOn) return null;

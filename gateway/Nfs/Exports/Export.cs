@@ -77,6 +77,9 @@ internal sealed class Export
 
     public IReadOnlyList<byte[]> PathNames { get; }
 
+    /// <summary>Its path among those of all exports. Null for a claim.</summary>
+    public PseudoDirectory? Place { get; init; }
+
     /// <summary>The path from the volume's root to the exported directory.</summary>
     public IReadOnlyList<byte[]> DirectoryNames { get; }
 

@@ -167,6 +167,9 @@ internal sealed class ExportTable
         return null;
     }
 
+    /// <summary>The export with this path; null if there is none, or its volume is not open here.</summary>
+    public Export? FindAt(PseudoDirectory place) => Exports.FirstOrDefault(export => export.Place!.Handle == place.Handle);
+
     /// <summary>The open volumes in which the peer may use an export or the claims.</summary>
     public IEnumerable<FileTree> VolumesOf(RpcPeer peer) => _state.Volumes.Where(one => one.Admits(peer)).Select(one => one.Tree);
 
@@ -286,11 +289,11 @@ internal sealed class ExportTable
             IReadOnlyDictionary<string, Func<IPAddress, bool>> declared,
             Func<string, ClaimExports> claimsOf)
         {
+            PseudoRoot = PseudoDirectory.Build(options, declared.Keys.Union(open.Keys).Select(volume => (volume, claimsOf(volume))));
             Exports = [.. options.Where(export => open.ContainsKey(export.Volume))
-                .Select(export => new Export(export, open[export.Volume].Tree))];
+                .Select(export => new Export(export, open[export.Volume].Tree) { Place = PseudoRoot.At(Export.PathOf(export)) })];
             Volumes = [.. open.Select(one =>
                 new VolumeExports(one.Value, Exports.Where(export => export.Tree == one.Value.Tree), claimsOf(one.Key)))];
-            PseudoRoot = PseudoDirectory.Build(options, declared.Keys.Union(open.Keys).Select(volume => (volume, claimsOf(volume))));
             LacksVolumes = !declared.Keys.All(open.ContainsKey);
             Elsewhere = [.. options.Where(export => !open.ContainsKey(export.Volume)).Select(export =>
                 new ExportElsewhere(Export.PathOf(export), declared.GetValueOrDefault(export.Volume, _ => false)))];

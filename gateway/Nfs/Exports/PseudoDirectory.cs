@@ -41,6 +41,8 @@ internal sealed class PseudoDirectory
 
     public IReadOnlyList<byte[]> Path { get; }
 
+    public bool HasChildren => _children.Count > 0;
+
     public Nfs3Handle Handle { get; }
 
     public ulong FileId { get; }
@@ -79,7 +81,7 @@ internal sealed class PseudoDirectory
     /// <summary>True if it leads to something that the peer may mount.</summary>
     public bool IsVisibleTo(RpcPeer peer) => _admits?.Invoke(peer) == true || _children.Exists(child => child.IsVisibleTo(peer));
 
-    /// <summary>True if the peer finds an export in its place. Exports below that one are hidden then.</summary>
+    /// <summary>True if the peer finds an export in its place.</summary>
     public bool IsExportFor(RpcPeer peer) => ClaimsOf is null && _admits?.Invoke(peer) == true;
 
     /// <summary>The volume whose export or claims the peer finds in its place; otherwise null.</summary>
@@ -92,6 +94,13 @@ internal sealed class PseudoDirectory
     /// <summary>Null unless the peer may see it.</summary>
     public PseudoDirectory? Find(ReadOnlySpan<byte> name, RpcPeer peer) =>
         Find(name) is { } found && found.IsVisibleTo(peer) ? found : null;
+
+    /// <summary>The directory at the path of an export from which this root was built.</summary>
+    public PseudoDirectory At(IReadOnlyList<byte[]> path) => path.Aggregate(this, (parent, name) => parent.Find(name)!);
+
+    /// <summary>The next exports below it that the peer may mount, and the directories on the way to them.</summary>
+    public IEnumerable<PseudoDirectory> ListUpToExports(RpcPeer peer) => _children.Where(child => child.IsListedTo(peer))
+        .SelectMany(child => child.IsExportFor(peer) ? [child] : child.ListUpToExports(peer).Prepend(child));
 
     /// <summary>The children that a listing shows, each with its place among all.</summary>
     public IEnumerable<(int Index, PseudoDirectory Item)> List(RpcPeer peer) =>

@@ -21,11 +21,26 @@ internal static class DirectoryOperations
         if (args.BytesMax < ReadDir4Args.EmptyBytes) return Nfs4Status.TooSmall;
         var list = new EntryList(compound, args with { Wanted = args.Wanted.Intersect(AttributeWriter.OfEntries(compound.MinorVersion)) });
         if (place.Pseudo is { } pseudo) return await ListAsync(compound, pseudo, args.Cookie, list);
+        if (Junctions.MayExist(compound) && await AddJunctionsAsync(compound, list) is var refusal and not Nfs4Status.Ok) return refusal;
         if (args.Wanted.Has(Nfs4Attr.Locations)) list.Locations = Described.LocationsOf(place.At);
         if (args.Wanted.Overlaps(AttributeWriter.Space))
             list.Space = (await place.At.ReadSpaceAsync(place.Inode, compound.Call.Aborted)).Statistics;
         var read = await place.Tree.Directories.ListAsync(place.Inode, args.Cookie, list, place.At.Caller, compound.Call.Aborted);
         return read.Status == FileStatus.Ok ? list.End(read.EndOfDirectory) : read.Status.ToNfs4();
+    }
+
+    // Linux caches the handles of a listing, and would mount the directory of an inner export with the rule of the outer one.
+    private static async ValueTask<Nfs4Status> AddJunctionsAsync(Compound compound, EntryList list)
+    {
+        var (status, junctions) = await Junctions.FindAsync(compound, child => child.IsExportFor(compound.Call.Peer));
+        foreach (var junction in junctions)
+        {
+            var described = await DescribeAsync(compound, junction, list.Wanted);
+            if (described?.Status == Nfs4Status.Moved && !list.Wanted.Has(Nfs4Attr.ReadDirError)) return Nfs4Status.Moved;
+            list.Junctions.Add((junction.Path[^1], described));
+        }
+
+        return status;
     }
 
     // An export that is elsewhere is left out unless it has a referral. One that cannot be entered has only its error.
@@ -48,9 +63,7 @@ internal static class DirectoryOperations
         var place = compound.PlaceOf(child);
         var pseudo = await Described.ReadAsync(compound, place, wanted);
         if (place.Referral is not null || !child.IsExportFor(compound.Call.Peer)) return pseudo;
-        var export = compound.Exports.Exports.FirstOrDefault(
-            one => one.PathNames.Count == child.Path.Count && ExportPath.IsPrefix(one.PathNames, child.Path));
-        if (export is null) return null;
+        if (compound.Exports.FindAt(child) is not { } export) return null;
         var (status, root) = await PathOperations.EnterAsync(compound, export);
         if (status == Nfs4Status.Ok && root.Unmet is not null) status = Nfs4Status.WrongSecurity;
         var described = status == Nfs4Status.Ok
@@ -75,6 +88,9 @@ internal static class DirectoryOperations
 
         public Nfs4Locations? Locations { get; set; }
 
+        /// <summary>The names that lead to other exports. Those without a description are left out.</summary>
+        public List<(byte[] Name, Described? Root)> Junctions { get; } = [];
+
         public override ulong ChooseEnd(ulong proposed)
         {
             var end = ListingVerifier.ChooseEnd(args.Cookie, args.Verifier, proposed);
@@ -85,6 +101,11 @@ internal static class DirectoryOperations
         public override bool Visit(in DirectoryEntry entry)
         {
             if (entry.Cookie < FileSystemLimits.FirstEntryCookie) return true;
+            foreach (var (name, root) in Junctions)
+            {
+                if (entry.Name.SequenceEqual(name)) return root is null || TryAdd(entry.Cookie, name, root.Value);
+            }
+
             var inode = entry.Attributes!.Value;
             var handle = _wantsHandles ? compound.Current.At.HandleOf(inode) : default;
             return TryAdd(entry.Cookie, entry.Name, new Described { Inode = inode, Handle = handle, Space = Space, Locations = Locations });

@@ -48,19 +48,38 @@ internal static class PathOperations
     {
         if (Nfs4Translation.CheckName(name.Span) is var refusal and not Nfs4Status.Ok) return (refusal, default);
         if (compound.Current.Pseudo is { } pseudo) return await FindBelowAsync(compound, pseudo, name);
+        return Junctions.MayExist(compound) ? await FindOrCrossAsync(compound, name) : await FindInExportAsync(compound, name);
+    }
+
+    /// <summary>The root of an export, or a directory below it, as MOUNT finds it.</summary>
+    public static async ValueTask<(Nfs4Status Status, Place Found)> EnterAsync(Compound compound, Export export, params byte[][] names)
+    {
+        var (status, tree, inode) = await ExportWalk.FindAsync(export, names);
+        return status == FileStatus.Ok
+            ? (compound.Enter(export.HandleOf(tree, inode).Span, out var root), root)
+            : (status.ToNfs4(), default);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private static async ValueTask<(Nfs4Status Status, Place Found)> FindInExportAsync(Compound compound, ReadOnlyMemory<byte> name)
+    {
         var found = await compound.Current.At.LookupAsync(compound.Current.Inode, name.Span, compound.Call.Aborted);
         return found.Status == FileStatus.Ok
             ? (Nfs4Status.Ok, compound.PlaceOf(found.Attributes))
             : (found.Status.ToNfs4OfDirectory(found.Directory?.Type), default);
     }
 
-    /// <summary>The root of an export, as MOUNT finds it.</summary>
-    public static async ValueTask<(Nfs4Status Status, Place Found)> EnterAsync(Compound compound, Export export)
+    // On the way to an inner export, a pseudo directory stands in for one that the outer export lacks.
+    private static async ValueTask<(Nfs4Status, Place)> FindOrCrossAsync(Compound compound, ReadOnlyMemory<byte> name)
     {
-        var (status, tree, inode) = await ExportWalk.FindAsync(export, []);
-        return status == FileStatus.Ok
-            ? (compound.Enter(export.HandleOf(tree, inode).Span, out var root), root)
-            : (status.ToNfs4(), default);
+        var (status, junctions) = await Junctions.FindAsync(compound, child => name.Span.SequenceEqual(child.Path[^1]));
+        if (status != Nfs4Status.Ok) return (status, default);
+        if (junctions is not [var junction, ..]) return await FindInExportAsync(compound, name);
+
+        var isExport = junction.IsExportFor(compound.Call.Peer);
+        return !isExport && await FindInExportAsync(compound, name) is { Status: not Nfs4Status.NoEntry } real
+            ? real
+            : await FindBelowAsync(compound, junction.Parent!, name);
     }
 
     private static Nfs4Status MoveTo(Compound compound, in Place found)
@@ -99,14 +118,11 @@ internal static class PathOperations
             var found = await current.At.LookupAsync(current.Inode, ".."u8, compound.Call.Aborted);
             if (found.Status != FileStatus.Ok) return (found.Status.ToNfs4OfDirectory(found.Directory?.Type), default);
             if (compound.PlaceOf(found.Attributes) is var parent && parent.Handle != current.Handle) return (Nfs4Status.Ok, parent);
-            above = current.At.Export is { IsClaim: false } export ? FindAbove(compound, export) : null;
+            above = current.At.Export?.Place?.Parent;
         }
 
-        return above is null ? (Nfs4Status.NoEntry, default) : (Nfs4Status.Ok, new Place(above));
+        return above is null ? (Nfs4Status.NoEntry, default) : await Junctions.EnterAsync(compound, above);
     }
-
-    private static PseudoDirectory? FindAbove(Compound compound, Export export) => export.PathNames.Aggregate(
-        (PseudoDirectory?)compound.Exports.PseudoRoot, (directory, name) => directory?.Find(name, compound.Call.Peer))?.Parent;
 
     // Unlike a lookup, they have no error for a symbolic link (RFC 8881 §15.2).
     private static Nfs4Status AnswerFlavors(Compound compound, Nfs4Status status, in Place found) =>
