@@ -44,7 +44,18 @@ internal static partial class ExportsFile
         }
 
         foreach (var item in items.Values) Finish(item);
+        foreach (var root in items.Values.Where(item => item.IsNfs4Root && item.Path != "/")) NoteShortPaths(root.Path, items.Values);
         return [.. items.Values];
+    }
+
+    // A second export at the short path would keep its clients when an administrator restricts the first.
+    private static void NoteShortPaths(string root, IEnumerable<ImportedItem> items)
+    {
+        foreach (var item in items.Where(one => $"{one.Path}/".StartsWith($"{root}/", StringComparison.Ordinal)))
+        {
+            var former = ExportPath.Normalize(item.Path[root.Length..]);
+            item.Notes.Add($"with fsid=0, clients of NFS version 4 mount it as {former}. Here they must mount {item.Path}");
+        }
     }
 
     private static void ReadClients(ImportedItem item, List<string> words)
@@ -75,6 +86,8 @@ internal static partial class ExportsFile
 
     private static void ReadClient(ImportedItem item, string client, string[] all)
     {
+        item.IsNfs4Root |= all.Any(option => option is "fsid=0" or "fsid=root");
+
         // Of two options that contradict each other, the later one counts there.
         var options = all.Where(option => option.Split('=')[0] is not ("sec" or "xprtsec") and var name && !Ignored.Contains(name))
             .Reverse().DistinctBy(SubjectOf).Reverse();

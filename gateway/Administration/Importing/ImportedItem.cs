@@ -25,6 +25,9 @@ internal sealed class ImportedItem(string kind, string name, string path)
     /// <summary>Why the rules of some clients are not among them.</summary>
     public List<string> LostClients { get; } = [];
 
+    /// <summary>It has <c>fsid=0</c>, so the paths of NFS version 4 begin there.</summary>
+    public bool IsNfs4Root { get; set; }
+
     /// <summary>Null without clients.</summary>
     public ExportProtection? Protection { get; set; }
 

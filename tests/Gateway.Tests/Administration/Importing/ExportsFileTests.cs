@@ -31,6 +31,18 @@ public sealed class ExportsFileTests
     public void What_cannot_be_kept_needs_force(string line) => Assert.That(ExportsFile.Read(line).Single().Losses, Is.Not.Empty);
 
     [Test]
+    public void Clients_of_version_4_are_told_the_paths_that_fsid_0_has_shortened([Values("fsid=0", "fsid=root")] string option)
+    {
+        var items = ExportsFile.Read($"/srv/nfs/work 10.0.0.0/24(rw,nohide)\n/srv/nfs 10.0.0.0/24(ro,{option})\n/srv/nfs2 10.0.0.0/24(fsid=1)");
+        Assert.That(items.Select(item => string.Join(' ', item.Notes)), Is.EqualTo(
+        [
+            "with fsid=0, clients of NFS version 4 mount it as /work. Here they must mount /srv/nfs/work",
+            "with fsid=0, clients of NFS version 4 mount it as /. Here they must mount /srv/nfs",
+            "",
+        ]));
+    }
+
+    [Test]
     public async Task No_client_gets_more_than_from_exportfs([Range(1, 3)] int seed)
     {
         var exportfs = ApiFixture.InRepository("artifacts/exportfs/usr/sbin/exportfs");
