@@ -81,9 +81,12 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         from conflict in gateway.Server.Protocols?.Nfs4.ListNameConflicts() ?? []
         let refused = conflict.Refused.ToPlainText()
         let holder = conflict.Holder is { } address && !address.Equals(conflict.Refused) ? address.ToPlainText() : "another client"
+        let summary = conflict.IsShared
+            ? $"Several NFSv4 clients at {refused} have the name '{conflict.Host}'"
+            : $"NFSv4 client {refused} is refused, because {holder} has its name '{conflict.Host}'"
+        let effect = conflict.IsShared ? "they take each other's locks" : "a plain mount there gets NFS version 3"
         select AlertRule.ClientNameInUse.Raise(
-            $"{gateway.Options.Name}/{refused}", $"NFSv4 client {refused} is refused, because {holder} has its name '{conflict.Host}'",
-            "Give each computer its own host name, and mount again. Until then, a plain mount there gets NFS version 3.");
+            $"{gateway.Options.Name}/{refused}", summary, $"Give each computer its own host name, and mount again. Until then, {effect}.");
 
     private IEnumerable<Alert> FindLossesOfSnapshots()
     {

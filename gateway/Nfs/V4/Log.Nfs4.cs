@@ -16,4 +16,8 @@ internal static partial class Log
     [LoggerMessage(1602, LogLevel.Warning,
         "Client {Address} asks for NFS version 4, which is off, and has not tried version 3. To serve it: nasgate setting set nfs4 on")]
     public static partial void IsOff(ILogger logger, IPAddress address);
+
+    [LoggerMessage(1603, LogLevel.Warning,
+        "Several NFSv4 clients at {Address} use the name '{Name}', and take each other's locks. Give each computer its own host name.")]
+    public static partial void NameShared(ILogger logger, IPAddress address, string name);
 }

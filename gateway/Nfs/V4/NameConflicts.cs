@@ -5,7 +5,7 @@ using Gateway.Protocol.Nfs4;
 
 namespace Gateway.Nfs.V4;
 
-/// <summary>The hosts that were refused with NFS4ERR_CLID_INUSE, because another one has their name. Any thread.</summary>
+/// <summary>The hosts whose name another one has. They get NFS4ERR_CLID_INUSE, unless they share its address too. Any thread.</summary>
 internal sealed class NameConflicts(ClientTable clients, ClientLeases leases, TimeProvider time)
 {
     /// <summary>Further ones are not reported until one of them is over.</summary>
@@ -16,17 +16,28 @@ internal sealed class NameConflicts(ClientTable clients, ClientLeases leases, Ti
 
     private readonly Lock _sync = new();
     private readonly Dictionary<IPAddress, (byte[] Name, long At)> _refused = [];
+    private readonly SharedNames _shared = new(time);
     private readonly ReportedClients _logged = new(time, HostsMax);
 
     /// <summary>Runs an EXCHANGE_ID, and notes its outcome.</summary>
     public async ValueTask<Nfs4Status> WatchAsync(OperationHandler exchange, Compound compound)
     {
         var (input, host) = (compound.Input, compound.Call.PeerAddress);
-        var name = ExchangeId4Args.Read(ref input).Name;
+        var asked = ExchangeId4Args.Read(ref input);
+        var (name, verifier) = (asked.Name.ToArray(), asked.Verifier);
+        var former = FindHolder(name)?.Identity;
         var status = await exchange(compound);
-        if (status == Nfs4Status.ClientIdInUse) Add(host, name.ToArray());
+        if (status == Nfs4Status.ClientIdInUse) Add(host, name);
         if (status != Nfs4Status.Ok) return status;
-        lock (_sync) _refused.Remove(host);
+
+        bool isShared;
+        lock (_sync)
+        {
+            _refused.Remove(host);
+            isShared = former is not null && _shared.NoteRestart(host, former, verifier);
+        }
+
+        if (isShared && _logged.TryAdd(host)) Log.NameShared(clients.Logger, host, former!.Text);
         return status;
     }
 
@@ -34,17 +45,19 @@ internal sealed class NameConflicts(ClientTable clients, ClientLeases leases, Ti
     public List<NameConflict> List()
     {
         KeyValuePair<IPAddress, (byte[] Name, long At)>[] refused;
+        List<NameConflict> shared;
         lock (_sync)
         {
             RemoveOld();
-            refused = [.. _refused];
+            (refused, shared) = ([.. _refused], _shared.List());
         }
 
         return
         [
+            .. shared,
             .. from host in refused
                let holder = FindHolder(host.Value.Name)
-               where holder is not null
+               where holder is not null && !shared.Exists(one => one.Refused.Equals(host.Key))
                select new NameConflict(host.Key, holder.Identity.Host, holder.Address),
         ];
     }
@@ -80,4 +93,8 @@ internal sealed class NameConflicts(ClientTable clients, ClientLeases leases, Ti
 
 /// <param name="Host">The name that both use. Safe for logs.</param>
 /// <param name="Holder">The address of the one that has it; null if that is unknown.</param>
-internal sealed record NameConflict(IPAddress Refused, string Host, IPAddress? Holder);
+internal sealed record NameConflict(IPAddress Refused, string Host, IPAddress? Holder)
+{
+    /// <summary>Both have this address. Neither is refused, and they displace each other.</summary>
+    public bool IsShared { get; init; }
+}

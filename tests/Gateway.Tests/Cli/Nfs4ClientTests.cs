@@ -132,7 +132,20 @@ public sealed class Nfs4ClientTests : CommandFixture
     }
 
     [Test]
-    public async Task The_mount_commands_are_plain_but_for_an_export_that_another_hides()
+    public async Task Two_hosts_with_one_name_behind_one_address_raise_an_alert()
+    {
+        foreach (var verifier in (ulong[])[1, 2, 1])
+        {
+            using var twin = Create("clone", "127.0.0.10");
+            twin.Verifier = verifier;
+            twin.Start();
+        }
+
+        await UntilAsync(async () => (await RunAsync("alert list --json")).Contains("Several NFSv4 clients at 127.0.0.10 have the name"));
+    }
+
+    [Test]
+    public async Task The_mount_commands_are_plain_but_for_an_export_below_another()
     {
         await RunAsync("file mkdir /inner");
         await RunAsync("export add /files/deep/inner --directory inner --client 127.0.0.1");

@@ -91,6 +91,8 @@ public sealed class GuideTests
         Assert.That(await twin.RunAsync($"hostname twin\n{page["mount"]}"), Does.Contain("vers=4.2"));
         await server.RepeatAsync("nasgate event list --json | grep 'Resolved: NFSv4 client 10.0.0.10'");
         await twin.RunAsync("umount /mnt/files");
+        await MountNestedExportsAsync(server, client);
+        await MountWithOneNameAsync(server, twin);
 
         Assert.That(await client.FailAsync("mount -o vers=4.0 10.0.0.1:/files /mnt"), Does.Contain("Protocol not supported"));
         await client.WriteAsync("/etc/fstab", page["fstab"]);
@@ -374,6 +376,40 @@ public sealed class GuideTests
             TimeSpan.FromMinutes(1));
         Assert.That(isSettled, Is.True, $"{owners.Count} servers have the service address");
         return owners[0];
+    }
+
+    // The client has the outer export mounted, and has listed it.
+    private static async Task MountNestedExportsAsync(GuideComputer server, GuideComputer client)
+    {
+        await server.RunAsync("""
+            for folder in /srv /srv/archive /srv/archive/work; do nasgate file mkdir $folder; done
+            nasgate export add /files/srv/archive --directory srv/archive --client 10.0.0.0/24,ro,no_root_squash
+            nasgate export add /files/srv/archive/work --directory srv/archive/work --client 10.0.0.0/24,no_root_squash
+            """);
+        await client.RunAsync("ls -lR /mnt/files/srv");
+        foreach (var version in (string[])["4.2", "3"])
+        {
+            var mount = $"mount --mkdir -o vers={version} 10.0.0.1:/files/srv/archive";
+            await client.RunAsync($"{mount} /mnt/archive; {mount}/work /mnt/work; echo {version} > /mnt/work/new; cat /mnt/archive/work/new");
+            Assert.That(await client.FailAsync("touch /mnt/archive/new"), Does.Contain("Read-only"), version);
+            await client.RunAsync("umount /mnt/archive /mnt/work");
+        }
+
+        await client.RunAsync("touch /mnt/files/srv/new");
+    }
+
+    // Each network namespace is a client of its own to the kernel. The relay gives both one address, as NAT does.
+    private static async Task MountWithOneNameAsync(GuideComputer server, GuideComputer twin)
+    {
+        await twin.RunAsync("""
+            modprobe veth; ip netns add clone; ip link add outer up type veth peer name inner netns clone
+            ip addr add 10.9.0.1/24 dev outer; ip -n clone addr add 10.9.0.2/24 dev inner; ip -n clone link set inner up
+            python3 $LAB_WORK/guest/relay.py 10.9.0.1 10.0.0.1 2049 >/dev/null 2>&1 &
+            mount -o vers=4.2 10.0.0.1:/files /mnt/files
+            nsenter --net=/run/netns/clone mount --mkdir -o vers=4.2 10.9.0.1:/files /mnt/clone
+            touch /mnt/files/first
+            """);
+        await server.RepeatAsync("nasgate alert list --json | grep 'Several NFSv4 clients at 10.0.0.10'");
     }
 
     /// <summary>Supplies the passwords that a reader types at the prompt.</summary>

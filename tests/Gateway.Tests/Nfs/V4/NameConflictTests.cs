@@ -66,6 +66,27 @@ public sealed class NameConflictTests : Nfs4Fixture
         Assert.That(Server.ListNameConflicts(), Has.Count.EqualTo(NameConflicts.HostsMax));
     }
 
+    [TestCase(true, 2UL, 1UL)]
+    [TestCase(true, 2UL, 3UL, 1UL)]
+    [TestCase(false, 2UL, 3UL, 4UL, 5UL)]
+    [TestCase(false, 1UL, 1UL, 2UL, 2UL)]
+    [TestCase(false, ulong.MaxValue, 1UL, ulong.MaxValue, 1UL)]
+    public void Behind_one_address_it_begins_when_a_displaced_client_returns(bool isShared, params ulong[] verifiers)
+    {
+        foreach (var verifier in verifiers)
+        {
+            var next = NewClient(ClientName);
+            next.Verifier = verifier;
+            next.ExchangeId().EnsureOk();
+            next.CreateSession().EnsureOk();
+        }
+
+        var conflict = new NameConflict(IPAddress.Loopback, ClientName, IPAddress.Loopback) { IsShared = true };
+        Assert.That(Server.ListNameConflicts(), isShared ? Is.EqualTo([conflict]) : Is.Empty);
+        Time.Advance(NameConflicts.KeptMax);
+        Assert.That(Server.ListNameConflicts(), Is.Empty);
+    }
+
     private void Refuse(IPAddress host)
     {
         var clone = NewClient(ClientName, host);
