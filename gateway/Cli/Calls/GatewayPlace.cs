@@ -75,7 +75,8 @@ internal sealed record GatewayPlace(string Data, int HttpPort, ClusterSecret Sec
             common.SecretFile.IsSet(parse, sources) ? file : ownFile, LostSecret.FindOwnNodes(data).FirstOrDefault());
         var advice = common.Data.IsSet(parse, sources) && !Directory.Exists(data)
             ? $"the data directory {data} does not exist"
-            : "start the gateway first, or specify --data or --secret-file";
+            : Environment.IsPrivilegedProcess ? "start the gateway first, or specify --data or --secret-file"
+            : "use sudo or nasgate login, start the gateway first, or specify --data or --secret-file";
         throw new StartException(loss is null ? $"no secret found at {file}: {advice}" : $"{loss}: {LostSecret.Advice}");
     }
 }

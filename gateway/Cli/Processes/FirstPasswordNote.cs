@@ -11,10 +11,10 @@ internal static class FirstPasswordNote
     public static bool MayPrintSecrets => !Console.IsOutputRedirected && Environment.ProcessId != 1;
 
     /// <summary>Returns the line to print. Unless that has the password, it names a file that only the gateway's user can read.</summary>
-    public static string Deliver(string password, GatewayOptions options, bool mayPrint)
+    public static string Deliver(string password, GatewayOptions options)
     {
         var change = $"change it with {options.CommandOf($"user passwd {FirstUser.Name}")}";
-        if (mayPrint) return $"SMB user {FirstUser.Name}, password {password} (shown only now; {change})";
+        if (MayPrintSecrets) return $"SMB user {FirstUser.Name}, password {password} (shown only now; {change})";
 
         // A cluster that has lost its records makes the first user again.
         var file = Path.Join(options.Process.DataDirectory, "first-password");

@@ -281,7 +281,7 @@ internal sealed class GatewayProcess
 
         Log.Serving(_logger, (long)_time.GetElapsedTime(began).TotalMilliseconds);
         var password = _options.MakesFirstUser ? await FirstUser.TryMakeAsync(gateway.Users, _options.RootOwner, stop) : null;
-        var told = password is null ? null : FirstPasswordNote.Deliver(password, gateway.Options, FirstPasswordNote.MayPrintSecrets);
+        var told = password is null ? null : FirstPasswordNote.Deliver(password, gateway.Options);
 
         // Null if the volume has been lost again in the meantime.
         if (await ReadyNote.TryMakeAsync(gateway.Options, gateway.Server, gateway.Volumes, gateway.Users.Known, told) is { } note)
