@@ -74,6 +74,4 @@ internal sealed class GatewayAccess(CommonSettings common, Func<string, string?>
         var identity = new ApiIdentity(IdentityKind.Machine, environment("SUDO_USER") ?? Environment.UserName, Role.Administrator);
         return new ApiClient(ClusterKey.Connect(secret), $"https://{gateway}", () => seal.SealBriefly(identity), place, distrust);
     }
-
-    private SettingSources Sources(ParseResult parse) => common.OpenSources(parse, environment);
 }
