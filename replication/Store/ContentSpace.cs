@@ -8,6 +8,9 @@ public readonly record struct ContentSpace(long TotalBytes, long AvailableBytes)
     /// <summary>What fits until a node is back: in the journal of a witness, or on the other nodes. No history goes for it.</summary>
     public long LimitBytes { get; init; } = long.MaxValue;
 
+    /// <summary>The limit is the space of a witness, which stores the journal and no checkpoint.</summary>
+    public bool IsLimitOfWitness { get; init; }
+
     /// <summary>A node is away, so there may be more space when it is back.</summary>
     public bool IsPartial { get; init; }
 

@@ -43,6 +43,7 @@ internal static class NodeSpace
         return new ContentSpace(slices.UsedBytes + Math.Max(0, slices.AvailableBytes), slices.AvailableBytes)
         {
             LimitBytes = limitBytes,
+            IsLimitOfWitness = data.HasWitness,
             IsPartial = onData.Count < data.Peers.Length || peers.Layout.WouldSpill,
         };
     }

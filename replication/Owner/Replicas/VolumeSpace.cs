@@ -31,14 +31,9 @@ internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, StorageSur
         get
         {
             var reported = Volatile.Read(ref _reported);
-            if (JournalIsFull()) return reported.Space with { FreeBytes = 0, AvailableBytes = 0 };
-
-            var taken = TakenSince(reported);
-            return taken == 0 ? reported.Space : reported.Space with
-            {
-                FreeBytes = Math.Max(0, reported.Space.FreeBytes - taken),
-                AvailableBytes = Math.Max(0, reported.Space.AvailableBytes - taken),
-            };
+            var left = JournalIsFull() ? 0
+                : LeftOf(reported)?.UsableBytes ?? Math.Max(0, reported.Space.AvailableBytes - WrittenSince(reported));
+            return reported.Space with { FreeBytes = left, AvailableBytes = left };
         }
     }
 
@@ -47,19 +42,13 @@ internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, StorageSur
     {
         get
         {
-            var reported = Volatile.Read(ref _reported);
-            if (reported.Content is not { } content) return null;
-
-            var (taken, least) = (TakenSince(reported), Math.Min(0, content.AvailableBytes));
-            content = content with
-            {
-                AvailableBytes = Math.Max(least, content.AvailableBytes - taken),
-                LimitBytes = Math.Max(0, content.LimitBytes - taken),
-            };
+            if (LeftOf(Volatile.Read(ref _reported)) is not { } content) return null;
             if (!JournalIsFull()) return content;
 
             // A node refuses slices before it refuses entries. So if there is space for content, other nodes lack it for the journal.
-            return content.OnDataNodes.IsNearlyFull ? content with { AvailableBytes = least } : content with { LimitBytes = 0 };
+            return content.OnDataNodes.IsNearlyFull
+                ? content with { AvailableBytes = Math.Min(0, content.AvailableBytes) }
+                : content with { LimitBytes = 0 };
         }
     }
 
@@ -86,9 +75,20 @@ internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, StorageSur
 
     private ContentSpace? Find() => peers.Record.Layout is { } layout ? survey.FindSpace(layout) : NodeSpace.Decide(peers, owed);
 
-    // The checkpoint of a large volume alone exceeds what is assumed.
-    private long TakenSince(Reported reported) =>
-        writes.WrittenBytes - reported.WrittenBytes + (reported.Content is null ? 0 : ReservedBytes());
+    private long WrittenSince(Reported reported) => writes.WrittenBytes - reported.WrittenBytes;
+
+    // Null while the space is only assumed. Nothing is reserved of that, because the checkpoint of a large volume alone exceeds it.
+    private ContentSpace? LeftOf(Reported reported)
+    {
+        if (reported.Content is not { } content) return null;
+
+        var (written, reserved) = (WrittenSince(reported), ReservedBytes());
+        return content with
+        {
+            AvailableBytes = Math.Max(Math.Min(0, content.AvailableBytes), content.AvailableBytes - written - reserved),
+            LimitBytes = Math.Max(0, content.LimitBytes - written - (content.IsLimitOfWitness ? 0 : reserved)),
+        };
+    }
 
     private sealed record Reported(StoreSpace Space, ContentSpace? Content, long WrittenBytes);
 }

@@ -121,6 +121,21 @@ public sealed class WitnessTests : IAsyncDisposable
         await SpillsAsync(host, 1);
     }
 
+    // The next checkpoint may be as large as the journal, but no witness stores it. This one reports the same space whatever it gets.
+    [Test]
+    public async Task All_free_space_of_a_witness_can_be_used()
+    {
+        const long freeBytes = 1 << 20;
+        await HoldAsync(Witness, requests => new HeldNode(requests) { CapacityBytes = freeBytes });
+        var host = await OpenAsync();
+        await _cluster[0].StopAsync();
+        for (var writes = 0; writes < 3; writes++)
+        {
+            await WriteAsync(host.Store, 400_000);
+            await TestCluster.UntilAsync(() => host.Status.Space.AvailableBytes == freeBytes, "the space is that of the witness");
+        }
+    }
+
     [Test]
     public async Task A_full_witness_is_a_full_volume_and_no_stop()
     {
