@@ -99,7 +99,9 @@ internal sealed class DiskSteps(ClusterLife life)
 
     private async Task BurstAsync()
     {
-        await life.Office.StoreAsync("burst", BurstMebibytes);
+        // A witness must hold the bursts of two outages.
+        var hasWitness = life.Administrator.Members.Exists(machine => machine.IsWitness);
+        await life.Office.StoreAsync("burst", hasWitness ? BurstMebibytes / 2 : BurstMebibytes);
         await life.Office.RemoveAsync("burst");
     }
 
