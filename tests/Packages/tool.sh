@@ -45,6 +45,6 @@ test_tool() { # test_tool OLD_OR_NEW: what is installed first
   [ "$first" = new ] || check 'tool: upgrades' upgrade_tool
   check 'tool: gives the tree back' get_tree "$tool_log"
   check 'tool: names all licences' tool_licences_are_right
-  check 'tool: verifies' offline "$tool/nasgate" verify
+  check 'tool: verifies' offline "$tool/nasgate" verify --data "$tool_data"
   check 'tool: goes and leaves the data' remove_tool
 }

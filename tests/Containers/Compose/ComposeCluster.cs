@@ -17,6 +17,9 @@ internal sealed class ComposeCluster(DockerDaemon daemon) : IAsyncDisposable
     private static readonly string[] Gateways = ["gateway1", "gateway2"];
     private static readonly string[] WithHealthCheck = ["etcd1", "etcd2", "etcd3", "node1", "node2", "node3", .. Gateways];
 
+    /// <summary>As <c>exec -u 1654</c>. Root in a gateway's container may not read the secret.</summary>
+    private static readonly string[] Nasgate = ["setpriv", "--reuid=1654", "--regid=1654", "--clear-groups", "nasgate"];
+
     private static readonly TimeSpan ServedMax = TimeSpan.FromMinutes(1);
 
     private readonly ComposeContainer _compose = WithHealthCheck
@@ -114,7 +117,7 @@ internal sealed class ComposeCluster(DockerDaemon daemon) : IAsyncDisposable
 
     /// <summary>Whether all replicas are there and equal.</summary>
     public async Task<bool> VerifiesAsync() =>
-        await OwnerAsync() is { } owner && await RunAsync(owner, "nasgate", "verify") is { ExitCode: 0 };
+        await OwnerAsync() is { } owner && await RunAsync(owner, [.. Nasgate, "verify"]) is { ExitCode: 0 };
 
     /// <summary>How many damaged copies the owner of the volume has found, and repaired.</summary>
     public async Task<(long Found, long Repaired)> DamageAsync()
@@ -140,7 +143,7 @@ internal sealed class ComposeCluster(DockerDaemon daemon) : IAsyncDisposable
 
     /// <summary>The volume as the gateway knows it; null while its container or its program does not answer.</summary>
     private async Task<JsonNode?> VolumeAsync(string gateway) =>
-        await RunAsync(gateway, "nasgate", "status", "--json") is { ExitCode: 0, Stdout: var status }
+        await RunAsync(gateway, [.. Nasgate, "status", "--json"]) is { ExitCode: 0, Stdout: var status }
             ? JsonNode.Parse(status)!["volumes"]!.AsArray().SingleOrDefault()
             : null;
 
