@@ -1,7 +1,5 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Gateway.Cluster.Records;
-using Gateway.Cluster.Reports;
 
 namespace Gateway.Tests.Cli;
 

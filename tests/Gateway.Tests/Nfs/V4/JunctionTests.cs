@@ -1,6 +1,5 @@
 using Gateway.FileSystem.History;
 using Gateway.Nfs.Exports;
-using Gateway.NfsClient.V4;
 using Gateway.Protocol.Nfs4;
 using Gateway.Protocol.Wire;
 using static Gateway.NfsClient.V4.Compound;
