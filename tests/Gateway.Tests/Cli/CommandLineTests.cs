@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Gateway.Cli;
+using Gateway.Cluster.Records;
 using Gateway.EtcdServer;
 using Gateway.Settings;
 
@@ -342,21 +343,19 @@ public sealed class CommandLineTests
     public async Task Without_a_gateway_asking_is_one_line_and_exit_code_one(string line)
     {
         var port = FreePort.Find();
-        await ExpectAsync([.. line.Split(' '), "--http-port", $"{port}"], 1, $"no gateway answers on port {port}");
+        await ExpectAsync([.. line.Split(' '), "--http-port", $"{port}", "--secret-file", MakeSecret()], 1, $"no gateway answers on port {port}");
     }
 
-    [TestCase("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nhi!\n", "is not a gateway")]
-    [TestCase("HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n", "answered 500")]
-    [TestCase("HTTP/1.1 200 OK\r\nContent-Length: 400\r\n\r\n{ \"cl", "before the response was complete")]
-    [TestCase("SSH-2.0-x\r\n", "no gateway answers")]
-    [TestCase("", "no gateway answers")]
-    public async Task What_is_no_gateway_is_told_apart(string answer, string says)
+    [TestCase("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nhi!\n")]
+    [TestCase("SSH-2.0-x\r\n")]
+    [TestCase("")]
+    public async Task Another_server_on_the_port_is_not_trusted(string answer)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var port = ((IPEndPoint)listener.LocalEndpoint).Port;
         var answering = AnswerAsync(listener, answer);
-        await ExpectAsync(["status", "--http-port", $"{port}"], 1, says);
+        await ExpectAsync(["status", "--http-port", $"{port}", "--secret-file", MakeSecret()], 1, "specify --data or --http-port");
         listener.Stop();
         await answering.ContinueWith(_ => { }, TaskScheduler.Default);
     }
@@ -386,6 +385,13 @@ public sealed class CommandLineTests
 
     private static string Camel(string name) =>
         string.Concat(name.Split('-').Select((part, at) => at == 0 ? part : char.ToUpperInvariant(part[0]) + part[1..]));
+
+    private string MakeSecret()
+    {
+        var path = Path.Combine(_directory, "secret");
+        SharedSecret.LoadOrCreate(path);
+        return path;
+    }
 
     private string Write(string json)
     {

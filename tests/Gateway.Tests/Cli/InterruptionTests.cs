@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Gateway.Cli;
+using Gateway.Cluster.Records;
 using Gateway.Protocol.Nfs3;
 
 namespace Gateway.Tests.Cli;
@@ -20,7 +21,8 @@ public sealed class InterruptionTests : DisasterFixture
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
-        using var command = Start(signal, Program, "status", $"--http-port={((IPEndPoint)silent.LocalEndpoint).Port}");
+        SharedSecret.LoadOrCreate(Path.Join(Data, "secret"));
+        using var command = Start(signal, Program, "status", $"--data={Data}", $"--http-port={((IPEndPoint)silent.LocalEndpoint).Port}");
         using var asked = await silent.AcceptTcpClientAsync().WaitAsync(StepMax);
 
         await InterruptAsync(command, signal, code);
