@@ -382,17 +382,17 @@ public sealed class GuideTests
     private static async Task MountNestedExportsAsync(GuideComputer server, GuideComputer client)
     {
         await server.RunAsync("""
-            for folder in /srv /srv/archive /srv/archive/work; do nasgate file mkdir $folder; done
+            for folder in /srv /srv/archive /srv/archive/drafts; do nasgate file mkdir $folder; done
             nasgate export add /files/srv/archive --directory srv/archive --client 10.0.0.0/24,ro,no_root_squash
-            nasgate export add /files/srv/archive/work --directory srv/archive/work --client 10.0.0.0/24,no_root_squash
+            nasgate export add /files/srv/archive/drafts --directory srv/archive/drafts --client 10.0.0.0/24,no_root_squash
             """);
         await client.RunAsync("ls -lR /mnt/files/srv");
         foreach (var version in (string[])["4.2", "3"])
         {
             var mount = $"mount --mkdir -o vers={version} 10.0.0.1:/files/srv/archive";
-            await client.RunAsync($"{mount} /mnt/archive; {mount}/work /mnt/work; echo {version} > /mnt/work/new; cat /mnt/archive/work/new");
+            await client.RunAsync($"{mount} /mnt/archive; {mount}/drafts /mnt/drafts; echo {version} > /mnt/drafts/new; cat /mnt/archive/drafts/new");
             Assert.That(await client.FailAsync("touch /mnt/archive/new"), Does.Contain("Read-only"), version);
-            await client.RunAsync("umount /mnt/archive /mnt/work");
+            await client.RunAsync("umount /mnt/archive /mnt/drafts");
         }
 
         await client.RunAsync("touch /mnt/files/srv/new");
